@@ -5,6 +5,7 @@
 #   flight-gather-shared-fault.db  the life metrics/scanner-at-a-gateway.yaml
 #   flight-gather-silent.db        the life metrics/kept-connections-after-a-few-requests.yaml
 #   flight-gather-too-few.db       the life drawn/secret-rotated-at-the-end-of-max-wait.yaml
+#   flight-gather-few-errors.db, -slow-promotion.db, -early-tick.db   the seeds 72, 59 and 39 of `swarm --troubles first-canary`
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 
@@ -43,6 +44,17 @@ test_an_old_value_of_a_silent_canary_is_no_value() {
 
 test_a_fault_of_the_primary_still_excuses_the_canary() {
     becomes_test flight-gather-shared-fault test/podinfo promoted
+}
+
+test_a_check_with_too_few_errors_for_a_disaster_stays_one_failed_check() {
+    becomes_test flight-gather-few-errors test/podinfo 'rolled back because request-success-rate was 10.00% (min 99%)'
+    exits 0 "$coalmine" simulate s.yaml
+    says 'failed checks threshold reached 3'
+}
+
+test_a_promotion_waits_as_long_as_it_did_for_the_primary() {
+    becomes_test flight-gather-slow-promotion test/podinfo promoted
+    becomes_test flight-gather-early-tick test/podinfo promoted
 }
 
 run_cases
