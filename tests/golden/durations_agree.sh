@@ -218,7 +218,7 @@ test_an_autoscalers_minimum_is_named() {
     exits 0 "$coalmine" sweep app --runs 50
     reads 'The autoscaler can add pods.'
     exits 0 "$coalmine" prove app --mishaps 0 --no-stories
-    says "more for the probes' delay with 40 pods"
+    says "more for 40 pods (the probes' delay)"
     rm app/canary.yaml
     exits 0 "$coalmine" init app --in-place
     grep -qE 'worst case [0-9hms]+ with 4 pods' "$err" || fail "$(cat "$err")"

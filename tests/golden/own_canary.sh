@@ -143,7 +143,7 @@ test_prove_doubts_its_time_only_for_a_long_min_ready_seconds() {
     exits 0 "$coalmine" prove c.yaml d.yaml --no-stories --mishaps 0 --done-within 8m
     sed -i 's/Seconds: 10/Seconds: 40/' d.yaml # two waves of two pods outlast the interval
     exits 4 "$coalmine" prove c.yaml d.yaml --no-stories --mishaps 0 --done-within 8m
-    says 'and up to 1m more for minReadySeconds with 4 pods'
+    says 'and up to 1m more for 4 pods (minReadySeconds)'
 }
 set_is_like_the_edit() { # SET SED
     local figures='.cells[0] | [.rollback.count, .canaryRequests]' before with_set

@@ -201,6 +201,18 @@ static void add_row(struct strbuf *out, const struct claim_row *row, const struc
     add_remarks(out, c);
 }
 
+/* Append a claim's sentence. Like a row, an undecided claim names minor waits only if `wide`. */
+static void add_sentence(struct strbuf *out, const struct claim *c, bool wide)
+{
+    const size_t end = strnlen(c->text, c->remarks_at);
+    const size_t skipped = wide || c->verdict != CLAIM_UNDECIDED ? 0 : c->minor_waits_len;
+    struct strbuf text = STRBUF_INIT;
+
+    strbuf_addf(&text, "%.*s%s", (int)(end - skipped), c->text, c->text + end);
+    quote_line(out, strbuf_str(&text));
+    strbuf_release(&text);
+}
+
 static void add_exception_line(struct strbuf *out, const char *head, uint32_t exceptions)
 {
     if (exceptions == 0)
@@ -376,7 +388,7 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
         if (row)
             add_row(out, row, c);
         else
-            quote_line(out, c->text);
+            add_sentence(out, c, style.wide);
         has_footnote = has_footnote || (row && row->needs_metrics);
         strbuf_adds(out, r->stories[i] ? "   → " : "");
         quote_line(out, r->stories[i] ? r->stories[i] : "");
