@@ -151,7 +151,7 @@ test_a_headline_gives_the_schedule_and_the_pods() {
     says 'a healthy release takes 18m instead of 17m. That is 7m, and about 11m for its 20 pods.'
     says '| Of that, for the pods | 11m | 11m |'
     exits 0 "$coalmine" explain app
-    says 'A healthy release takes 17m: 6m, and about 11m for its 20 pods.'
+    says 'A healthy release takes 17m if nothing delays it: 6m, and about 11m for its 20 pods.'
     says 'minimum duration: 6m'
     exits 0 "$coalmine" audit app --runs 100
     reads 'Times leave out about 11m for the pods: with 20, a release takes 17m.'
@@ -196,13 +196,13 @@ test_the_pods_wait_for_no_window_or_approval() {
     write_folder app router "$slow_pods" 30
     canary router '' 'coalmine.dev/window: Mon-Fri 9-17, coalmine.dev/step-lengths: 25=manual' >app/canary.yaml
     exits 0 "$coalmine" explain app
-    says 'A healthy release takes 17m:'
+    says 'A healthy release takes 17m if nothing delays it:'
 }
 test_a_bound_that_the_assumed_service_breaks_does_not_hide_the_pods() {
     write_folder app router "$slow_pods" 30
     sed -i 's/min: 99/min: 99.999/' app/canary.yaml
     exits 0 "$coalmine" explain app
-    says 'A healthy release takes 17m:'
+    says 'A healthy release takes 17m if nothing delays it:'
 }
 test_a_deployment_that_joins_the_files_makes_nothing_slower() {
     write_folder app in-place "$slow_pods" 30
