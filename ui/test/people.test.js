@@ -1,6 +1,8 @@
 // What people do with the page, in headless Chromium, on a simulated cluster with a real operator.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { after, afterEach, before, test as unlimited } from "node:test";
 import { fileURLToPath } from "node:url";
 import { barriers, closeTabs, open, tab } from "./browser.js";
@@ -304,6 +306,26 @@ test("an edit of a scenario says that its data is no longer used", async (t) => 
   assert.equal(await note.count(), 0);
   await page.getByRole("textbox").press("Enter");
   await note.waitFor();
+});
+
+// Twenty pods of 61s in ten waves: the canary needs two ticks instead of one, and the primary eleven.
+test("a release with slow pods has both parts of its duration", async (t) => {
+  const [deployment, ...rest] = application("cart", { interval: "1m" });
+  Object.assign(deployment.spec, { replicas: 20, strategy: { rollingUpdate: { maxSurge: 2, maxUnavailable: 0 } } });
+  deployment.spec.template.spec.containers[0].readinessProbe = { tcpSocket: { port: 8080 }, initialDelaySeconds: 60 };
+  const folder = mkdtempSync(join(tmpdir(), "coalmine-pods-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "cart.yaml"), [deployment, ...rest].map((object) => JSON.stringify(object)).join("\n---\n"));
+  const own = await start({ operate: false, uiOptions: [folder] });
+  t.after(() => own.stop());
+  const page = await tab(browser);
+  await page.goto(own.page);
+  await page.getByRole("link", { name: "Simulate", exact: true }).click();
+  await page.getByRole("slider", { name: /Error rate/ }).press("Home");
+  await page.getByText(/Promoted 17m after the start\s*That is 6m, and about 11m for its 20 pods\./).waitFor();
+  await page.getByText("The others are promoted 17m after the start.").waitFor();
+  await page.getByText(/The others are rolled back \w+ after the start, plus the wait for their pods\./).waitFor();
+  await page.getByText("These times leave out the start of the pods.").waitFor();
 });
 
 test("an API server that is away is told of until it is back", async () => {
