@@ -44,6 +44,10 @@
 #   audit-0.17.3.db  coalmine audit tests/golden/stored/audit-1.yaml --generate --since 1d --runs 100 --db
 # Of 0.18.1, whose histories lack the first errors of new series; the service is `routes` of tests/sources/audit_first_errors.sh:
 #   history-0.18.1.db  coalmine audit tests/golden/stored/history-0.18.1.yaml --prometheus URL --since 1h; and --incident
+# Of 0.18.1, whose slow promotions sent a false "has waited" alert:
+#   flight-0.18.1.db         coalmine operator --record, on coalmine cluster: 45 pods start one at a time, with a deadline of 15 s
+#   run-and-sweep-0.18.1.db  coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db, and the sweep of 0.17.0
+#   audit-0.18.1.db          the audit of 0.17.3
 # And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -53,8 +57,9 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 audit-0.17.3 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 history-0.18.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
-    flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3; do
+for name in audit-1 audit-0.17.3 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
+    flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3 \
+    audit-0.18.1 history-0.18.1 run-and-sweep-0.18.1 flight-0.18.1; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -91,6 +96,15 @@ counts() { sqlite3 "$both" 'SELECT checks, failed_checks, (SELECT max(weight) FR
 "$coalmine" simulate tests/golden/stored/run-and-sweep-0.17.3.yaml --db "$both" >/dev/null 2>"$work/err" && [ "$(counts)" = '8|2|0|2' ] ||
     fail "a new run in a file of 0.17.3: $(counts) $(cat "$work/err")"
 
+both=$work/run-and-sweep-0.18.1.db
+"$coalmine" report "$both" --run bad -o "$work/page.html" 2>"$work/err" && grep -q '5 of 7 checks failed, the first at 4m' "$work/page.html" ||
+    fail "a run of 0.18.1: $(cat "$work/err")"
+"$coalmine" report "$both" --sweep 1 -o "$work/page.html" 2>"$work/err" && grep -q '<h1>Most accurate of 2 settings: threshold 2' "$work/page.html" ||
+    fail "a sweep of 0.18.1: $(cat "$work/err")"
+"$coalmine" sweep docs/whatif/istio.yaml --rps 5 --runs 10 --db "$both" >/dev/null 2>"$work/err" &&
+    [ "$(sqlite3 "$both" 'SELECT run_name, result, (SELECT count(*) FROM sweeps) FROM summary ORDER BY 1')" = $'bad|failed|2\ngood|succeeded|2' ] ||
+    fail "add a sweep to a file of 0.18.1: $(cat "$work/err")"
+
 "$coalmine" report "$work/audit-1.db" --html -o "$work/audit.html" 2>"$work/err" || fail "an audit: $(cat "$work/err")"
 grep -q '<figure>' "$work/audit.html" || fail "the page of an old audit has no picture"
 for how in --history --db; do # the first only reads the file, and the second adds the new tables
@@ -107,6 +121,12 @@ for turn in first second; do
 done
 "$coalmine" report "$audit" --html -o "$work/audit.html" 2>"$work/err" && [ "$(grep -c 'p90 duration of a healthy release' "$work/audit.html")" = 1 ] ||
     fail "a new audit in a file of 0.17.3 has no table of figures: $(cat "$work/err")"
+
+audit=$work/audit-0.18.1.db
+"$coalmine" report "$audit" --html -o "$work/audit.html" 2>"$work/err" && grep -q '<h1>prod/reports misses the objective' "$work/audit.html" &&
+    grep -q 'p90 duration of a healthy release' "$work/audit.html" || fail "an audit of 0.18.1: $(cat "$work/err")"
+"$coalmine" audit tests/golden/stored/audit-1.yaml --runs 100 --db "$audit" >"$work/audit" 2>&1 && grep -q 'against 24 hours' "$work/audit" ||
+    fail "a new audit in a file of 0.18.1: $(cat "$work/audit")"
 
 # A history has had no mean beside its buckets. The real one is 206 ms, but this bound must not be judged by a guess.
 echo '      - {name: request-mean-duration, thresholdRange: {max: 20}}' | cat tests/golden/stored/history-0.11.1.yaml - >"$work/mean.yaml"
@@ -180,4 +200,9 @@ for end in 'was promoted.*request-duration is only observed.*web:2]' 'was rolled
 done
 "$coalmine" report "$work/flight-0.17.3.db" -o "$work/page.html" 2>"$work/err" && grep -q '2 of 2 checks failed.* with 0% of the traffic' "$work/page.html" ||
     fail "the report of a release of 0.17.3: $(cat "$work/err")"
+# The recorded answers lack the progress of the pods, so the replay repeats the false alert.
+"$coalmine" replay "$work/flight-0.18.1.db" >"$work/replay" 2>&1 && grep -q 'all decisions identical' "$work/replay" &&
+    grep -q 'has waited 20s for the pods of the primary' "$work/replay" || fail "the ticks of 0.18.1: $(tail -n 3 "$work/replay")"
+"$coalmine" replay "$work/flight-0.18.1.db" --verify 2>&1 | grep -q 'ticks are as they were written' || fail 'the seals of 0.18.1 do not match'
+"$coalmine" why "$work/flight-0.18.1.db" 2>&1 | grep -q 'was promoted.*web:2]' || fail 'the release of 0.18.1 is not explained'
 [ $failures -eq 0 ]

@@ -19,6 +19,7 @@ still_hides_every_rule() { # VERSION NUMBER_OF_RULES
 }
 test_a_baseline_of_0_16_1_still_hides_the_findings_of_every_rule() { still_hides_every_rule 0.16.1 236; }
 test_a_baseline_of_0_17_3_still_hides_the_findings_of_every_rule() { still_hides_every_rule 0.17.3 247; }
+test_a_baseline_of_0_18_1_still_hides_the_findings_of_every_rule() { still_hides_every_rule 0.18.1 250; }
 test_grep_finds_the_healthy_row_of_a_sweep() {
     exits 0 "$coalmine" sweep "$examples/istio.yaml" --rps 5 --errors 0.5% --runs 100
     equals "$(grep '%  promoted' "$out" | awk '{print $1, $2}')" '5 0.5%'
