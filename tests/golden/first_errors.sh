@@ -91,7 +91,7 @@ test_sweep_says_it_above_the_table_in_json_and_in_the_report() {
     holds '.cells[1] | .firstErrors.caught == .rollback.p and (.firstErrors.caughtWithThoseSeries | . > 0.13 and . < 0.23)'
     mv "$out" whole
     for i in 0 1 2; do "$coalmine" sweep web.yaml --runs 2000 --rps 6,500 --errors 0.1%,3% -o json --shard $i/3 >$i.json; done
-    "$coalmine" sweep --merge ?.json | cmp whole -
+    "$coalmine" sweep --merge ./?.json | cmp whole -
 }
 test_a_canary_that_has_lost_most_is_told_what_it_could_catch() {
     service pods=30
