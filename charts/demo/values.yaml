@@ -47,7 +47,7 @@ canary:
     stepWeight: 10
     metrics:
     - {name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}
-    # With provider traefik, 500 becomes 1200, the next edge of its default buckets.
-    - {name: request-duration, thresholdRange: {max: 500}, interval: 1m}
+    # auto = 500 ms, or 1200 with provider traefik, whose default buckets have no edge at 500.
+    - {name: request-duration, thresholdRange: {max: auto}, interval: 1m}
   # Address of the load tester (charts/loadtester), which then sends requests; empty = send them yourself.
   loadtester: ""

@@ -4,12 +4,10 @@
 {{- /* It cannot split traffic: blue/green. */}}
 {{- $analysis = merge (omit $analysis "maxWeight" "stepWeight") (dict "iterations" 10) }}
 {{- end }}
-{{- if eq .Values.canary.provider "traefik" }}
-{{- /* Its default buckets have no edge between 300 and 1200 ms, so the default bound would act like 300. */}}
-{{- $analysis = deepCopy $analysis }}
-{{- range $analysis.metrics }}
-{{- if and (eq (toString .name) "request-duration") (eq (toJson .thresholdRange) `{"max":500}`) }}{{ $_ := set .thresholdRange "max" 1200 }}{{ end }}
-{{- end }}
+{{- /* Traefik's default buckets have no edge between 300 and 1200 ms, so 500 would act like 300. */}}
+{{- $latency := ternary 1200 500 (eq .Values.canary.provider "traefik") }}
+{{- range ($analysis).metrics }}
+{{- if eq (toString (.thresholdRange).max) "auto" }}{{ $_ := set .thresholdRange "max" $latency }}{{ end }}
 {{- end }}
 {{- $own := has .Values.canary.provider (list "nginx" "skipper") }}
 {{- $meta := printf "{name: %s, namespace: %s, labels: {app.kubernetes.io/name: demo, app.kubernetes.io/instance: %s, app.kubernetes.io/managed-by: %s}}" $name .Release.Namespace $name .Release.Service }}
