@@ -74,7 +74,7 @@ test_a_quiet_service_with_ten_pods_stops_more_bad_releases() {
     app "$with_istio" && init
     equals "$(named_series)" istio
     says 'p99 under 500ms'
-    says 'a request that its client cancels counts as failed'
+    says 'a request that its client cancels counts as failed; if that is common, fit the minimum'
     does_not_say 'first errors'
     [ "$(caught)" -ge 99 ]
     drop_series
