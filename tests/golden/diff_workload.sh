@@ -45,7 +45,7 @@ test_more_replicas_beside_a_harmless_edit_get_no_mark() {
         marks 0 ''
         scale_in_place "${pair%:*}" "${pair#*:}" 's/analysis: {interval: 1m/analysis: {interval: 55s/'
         marks 0 ''
-        says "both policies with the new number of pods, ${pair#*:}"
+        says "Both policies are simulated with the new number of pods, ${pair#*:}."
     done
 }
 
@@ -64,11 +64,49 @@ test_fewer_replicas_that_enlarge_a_step_are_a_doubt() {
     says 'get 50% of the traffic instead of 10%'
     scale_in_place 10 2 's/threshold: 3/threshold: 2/'
     marks 0 '?'
+    scale_in_place 10 8 's/analysis: {interval: 1m/analysis: {interval: 55s/'
+    marks 0 '?'
+    says 'get 13% of the traffic instead of 10%'
+}
+
+# With fewer pods, rate() misses fewer errors, so this strict Canary loses more healthy releases.
+test_errors_that_fewer_pods_reveal_do_not_count_against_the_policy() {
+    local replicas strict='s/threshold: 3/threshold: 1/'
+    side old "$(web_deployment 6)" "$(pods=6 web_canary istio | sed "$strict")"
+    side new "$(web_deployment 1)" "$(pods=1 web_canary istio | sed "$strict")"
+    exits 0 "$coalmine" diff --exit-code --runs 1000 --rps 5 --errors 0.3%,5% old new
+    side old "$(web_deployment 6)" "$(web_canary istio | sed "$strict")"
+    for replicas in 1 ''; do
+        side new "$(web_deployment "$replicas")" "$(web_canary istio | sed "$strict")"
+        exits 0 "$coalmine" diff --exit-code --runs 1000 --rps 5 --errors 0.3%,5% old new -o json
+    done
+}
+
+test_json_has_the_sweep_of_each_sides_own_pods() {
+    local pair name
+    for pair in 4:15 10:8; do
+        scale_in_place "${pair%:*}" "${pair#*:}"
+        for name in a:old b:new; do
+            exits 0 "$coalmine" sweep --runs 300 --rps 20 --errors 5% "${name#*:}" -o json
+            jq -S .cells "$out" >expected.json
+            exits 0 "$coalmine" diff --runs 300 --rps 20 --errors 5% old new -o json
+            jq -S ".${name%:*}.sweep.cells" "$out" >found.json
+            grep -q badRequests found.json && cmp -s expected.json found.json ||
+                fail "$pair: diff and sweep differ in ${name#*:}: $(diff expected.json found.json)"
+        done
+    done
+}
+
+test_a_larger_annotation_shows_the_time_of_its_pods() {
+    side old "$(web_deployment '' 120)" "$(pods=2 web_canary pods)"
+    side new "$(web_deployment '' 120)" "$(pods=20 web_canary pods)"
+    marks 0 ''
+    says 'Slower:'
 }
 
 test_a_change_of_pods_excuses_no_looser_policy() {
     local pair edit
-    for pair in 10:20 10:5; do
+    for pair in 10:20 10:5 10:2; do
         for edit in 's/min: 99/min: 90/' 's/10, 25, 50/50/' 's/threshold: 3/threshold: 10/'; do
             scale_in_place "${pair%:*}" "${pair#*:}" "$edit"
             marks 1 ✗
