@@ -59,6 +59,35 @@ test_an_autoscaler_without_a_namespace_comes_last() {
     first_step_has 25
 }
 
+test_the_autoscaler_of_another_environment_does_not_count() {
+    local one other
+    for other in envs/dev:envs/prod clusters/east:clusters/west; do
+        one=${other%:*} other=${other#*:}
+        rm -rf old new && mkdir -p "old/$one" "old/$other"
+        { web_deployment && web_hpa 2 3 && web_canary in-place; } >"old/$one/app.yaml"
+        { web_deployment 10 && web_canary in-place; } >"old/$other/app.yaml"
+        exits 0 "$coalmine" explain old
+        says 'weights are shares of 2 pods'
+        says 'weights are shares of 10 pods'
+        cp -r old new && sed -i 's/replicas: 10/replicas: 4/' "new/$other/app.yaml"
+        exits 0 "$coalmine" diff --runs 100 old new
+        says 'replicas: 10 → 4'
+    done
+    mkdir rendered && cp "old/$one/app.yaml" rendered/a.yaml && cp "old/$other/app.yaml" rendered/b.yaml
+    exits 0 "$coalmine" explain rendered
+    says 'weights are shares of 2 pods'
+    says 'weights are shares of 10 pods'
+}
+
+test_an_autoscaler_in_a_folder_of_its_own_counts() {
+    mkdir -p deploy/{apps,canaries,scalers}
+    web_deployment 10 >deploy/apps/web.yaml
+    web_canary in-place >deploy/canaries/web.yaml
+    web_hpa 2 5 >deploy/scalers/web.yaml
+    exits 0 "$coalmine" explain deploy
+    says 'weights are shares of 5 pods'
+}
+
 test_a_canary_takes_a_deployment_without_a_namespace() {
     { ns='' slow_pods && impatient; } >app.yaml
     exits 1 "$coalmine" test app.yaml
