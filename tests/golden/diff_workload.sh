@@ -135,6 +135,24 @@ test_a_removed_autoscaler_that_the_canary_names_is_a_doubt() {
     marks 0 ''
 }
 
+test_another_environments_autoscaler_hides_no_removed_one() {
+    local dev folder
+    for dev in shop dev; do # its namespace
+        rm -rf old new && mkdir old new
+        side old/dev "$(ns=$dev web_deployment)" "$(ns=$dev scaled=yes web_canary istio)" "$(ns=$dev web_hpa 1 2)"
+        side old/prod "$(web_deployment)" "$(scaled=yes web_canary istio)" "$(web_hpa 2 4)"
+        cp -r old/dev old/prod new && rm new/prod/hpa.yaml
+        marks 0 '?'
+        says 'New warning CM702'
+        exits 0 "$coalmine" check --fail-on warning new
+        for folder in old/dev old/prod new/dev new/prod; do # the same as two rendered files
+            cat "$folder"/* >"$folder.yaml" && rm -r "$folder"
+        done
+        marks 0 '?'
+        says 'New warning CM702'
+    done
+}
+
 test_new_replicas_that_the_annotation_overrides_are_a_doubt() {
     local replicas
     side new "$(web_deployment 20)" "$(pods=4 web_canary istio)"
