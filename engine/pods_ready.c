@@ -9,6 +9,13 @@ int64_t needed_of(const struct spec *s, int64_t pods, int32_t threshold)
     return share == 0 && needs_a_pod ? 1 : share;
 }
 
+int64_t needed_to_install(const struct spec *s, int64_t pods, int32_t threshold)
+{
+    const int64_t needed = needed_of(s, pods, threshold);
+
+    return needed == 0 && pods > 0 && deviates(s, KEEP_SELECTOR) ? 1 : needed;
+}
+
 bool daemonset_has_time(const struct spec *s, const struct daemonset_update *u)
 {
     const struct waiting *w = &u->wait;

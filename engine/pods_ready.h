@@ -13,6 +13,12 @@
  */
 int64_t needed_of(const struct spec *s, int64_t pods, int32_t threshold);
 
+/*
+ * Return how many of a new primary's `pods` must be available before the installation stops the
+ * target. That is at least one with any threshold, or the Service would be left without endpoints.
+ */
+int64_t needed_to_install(const struct spec *s, int64_t pods, int32_t threshold);
+
 /* What a driver knows when it looks at one side of a DaemonSet. */
 struct daemonset_update {
     struct waiting wait; /* as the last tick has recorded it */
