@@ -100,8 +100,8 @@ flux_colour() {
 flux_delete() { kn delete kustomization web --timeout=240s; }
 
 # ---- Flux's library, and the stand-ins that the same life must prove
-# Flux has spec.ignore only in the lives of edits. The others stand for a Flux before 2.9.
-flux_settings() { if has edits; then json_of "$settings/flux-ignore.yaml"; else echo '{}'; fi; }
+# Flux has spec.ignore only in the lives of edits and bounds. The others stand for a Flux before 2.9.
+flux_settings() { if has edits || has bounds; then json_of "$settings/flux-ignore.yaml"; else echo '{}'; fi; }
 list_sync() { # flux|argo
     "${1/argo/argocd}_settings" | jq '.spec // {}' >"$dir/spec" && flock "$git/$1" mv "$dir/spec" "$git/$1/web.spec" || return
     kn create --dry-run=client --validate=false -f "$repo/app.yaml" -o json | jq -s '{apiVersion: "v1", kind: "List", items: .}' >"$dir/list" &&

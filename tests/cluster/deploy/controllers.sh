@@ -16,7 +16,7 @@ start_argocd() {
     local port home=$dir/argo
     port=$("$cluster/free_port" 5)
     # shellcheck disable=SC2086 # a list of paths
-    install_crds ${ARGOCD_CRDS:?} "$("$cluster/crds" keda)"
+    install_crds ${ARGOCD_CRDS:?}
     k create namespace argocd >/dev/null
     k -n argocd apply -f - >/dev/null <<END || fail "Argo CD's settings were refused"
 {apiVersion: v1, kind: ConfigMap, metadata: {name: argocd-cm, labels: {app.kubernetes.io/part-of: argocd}},

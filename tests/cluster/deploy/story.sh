@@ -18,7 +18,7 @@ start_operator() {
 }
 start_operator
 # While the file `hold` exists, the pods get so few requests that a release waits at its step.
-if ! has balancer; then # its pods run nothing
+if ! has balancer && ! has bounds; then # their pods run nothing
     "$cluster/deploy/containers.py" "$ns" "${TARGETS:?}/$ns.json" "$dir/hold" 2>"$dir/containers.log" &
     pids+=($!)
 fi
