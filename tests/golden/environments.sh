@@ -280,4 +280,13 @@ test_init_says_which_edits_flux_drops() {
     does_not_say "$limit"
     does_not_say flux-ignore
 }
+test_the_limit_of_flux_needs_no_service_among_the_files() {
+    render -s templates/deployment.yaml | deployed_by kustomize.toolkit.fluxcd.io/name | grep -v '^# Source' >web.yaml
+    as_worker <web.yaml >worker.yaml
+    exits 0 coalmine init web.yaml
+    says 'later edits of the Service need kubectl'
+    exits 0 coalmine init worker.yaml
+    says 'Flux deploys it'
+    does_not_say 'later edits of the Service'
+}
 run_cases
