@@ -28,7 +28,7 @@
 struct queued {
     struct queued *next;
     char *api_version, *kind, *ns, *name, *uid, *version, *message, *reason, *values;
-    bool warning;
+    bool warning, is_routine;
     int64_t at_ms;
 };
 
@@ -292,6 +292,7 @@ int events_record(struct events *e, const struct event_object *object, bool warn
     if (!q)
         return -ENOMEM;
     q->warning = warning;
+    q->is_routine = object->is_routine;
     q->at_ms = e->clock->wall_ms(e->clock->self);
     if (e->last)
         e->last->next = q;
@@ -375,7 +376,7 @@ static bool correlate(struct events *e, const struct queued *q, struct outgoing 
     uint64_t group_key = hash(hash(object, q->warning ? "Warning" : "Normal"), reason_of(e, q));
     uint64_t event_key = hash(group_key, q->message);
     struct group *g = group_of(e, group_key);
-    bool routine = strcmp(q->reason, EVENT_REASON_ROUTINE) == 0;
+    bool routine = q->is_routine || strcmp(q->reason, EVENT_REASON_ROUTINE) == 0;
 
     memset(out, 0, sizeof *out);
     out->q = q;

@@ -34,6 +34,7 @@ struct event_object {
     const char *reason; /* of an event that must be found again: it is neither combined with others
                            nor filtered. NULL = the options' */
     const char *values; /* for the annotation EVENT_VALUES; NULL or "" = none */
+    bool is_routine;    /* it is filtered like EVENT_REASON_ROUTINE, but keeps its reason */
 };
 
 /* The reason of Events that come at every check. They have a spam filter of their own, so that a

@@ -140,7 +140,8 @@ static const char *api_burst(int n)
 /* Send `count` equal Events, the last one after a pause. Returns how many reached the server. */
 static int send_events(int count, const char *message, int pause_ms)
 {
-    static const struct event_object canary = {"v1", "Canary", "a", "web", "u", "1", NULL, NULL};
+    static const struct event_object canary = {
+        "v1", "Canary", "a", "web", "u", "1", NULL, NULL, false};
     static struct script_step steps[30];
     struct kube_client *client;
     struct events *events;
