@@ -177,8 +177,6 @@ bool actions_has_room(const struct stage *s, const char *pod);
 
 /* answers.c: metric servers, webhooks, chats; and requests that the API server turns away. */
 struct story_answer answers_hook(const struct stage *s, const char *name);
-/* Would this webhook have said yes at any time after `since_ms`? */
-bool answers_hook_was_open(const struct stage *s, const char *name, ms_t since_ms);
 /* What the metric says unless the life gives it a value. */
 double answers_healthy(const char *metric);
 /* What the metric says while the canary runs this version. */
