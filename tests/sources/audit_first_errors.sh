@@ -48,6 +48,10 @@ releases=100
 {
     routes=20 incident routes
     routes=20 zero=1 incident zero
+    # The versions before and after it fail now and then, on one route.
+    routes=1 pods flaky 5d4f8b7c9 -180 -90 10 0.003
+    routes=20 pods flaky 7f9c5b6d4 -90 -75 10 0.03
+    routes=1 pods flaky 86c4d5f7b -75 30 10 0.003
     # The same version as a canary with a quarter of the traffic. It fails the share that the incident happened to have.
     share=$(awk '$1 == "routes" && $3 > 0 { print $3 / $2 }' "$work/truth")
     for ((release = 1; release <= releases; release++)); do
@@ -162,6 +166,12 @@ test_an_incident_has_the_chance_of_the_canarys_own_query() {
     replay "${fetch[@]}"
     has '.stopped and .firstErrors == null'
     does_not_say 'rate()'
+}
+test_the_errors_of_other_versions_do_not_change_the_chance() {
+    files flaky rate
+    replay "${fetch[@]}"
+    has "(.rollback.p - $(rolled_back_by_rate) | fabs) < 0.1"
+    has '.firstErrors.seriesPerPod | . >= 17 and . <= 23'
 }
 test_the_time_of_the_alert_gives_the_same_chance() {
     files routes rate
