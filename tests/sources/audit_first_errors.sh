@@ -222,6 +222,13 @@ test_audit_goes_on_without_a_refused_query() {
     says 'Not replayed: the first error of each new series (the store refused a query'
     has '.rollback.p > 0.5'
 }
+test_a_refusal_for_one_version_loses_no_error_twice() {
+    refuse 422 '7f9c5b6d4-[0-9a-z]{5}"}[300s]'
+    files routes rate
+    replay "${fetch[@]}"
+    says 'the store refused a query'
+    has ".incident.during.failed < 0.8 * $(true_failures routes) and .rollback.p > 0.5 and .firstErrors == null"
+}
 test_init_goes_on_without_a_refused_query_and_keeps_its_week() {
     refuse 500 min_over_time
     files holiday series
