@@ -34,7 +34,8 @@ echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: old, namespace: t
 canary cart 1 >repo/deploy/cart.yaml
 canary new >repo/deploy/new.yaml
 web '' >repo/deploy/web.yaml
-"$program" diff before repo/deploy --runs 300 --record flight.db --scenarios repo/scenarios >comment.md 2>err || fail "diff of two folders: exit $?: $(cat err)"
+# With exact windows, a single error rolls the healthy cart back, so its edit is worse too.
+"$program" diff before repo/deploy --runs 300 --scrape-interval 0 --record flight.db --scenarios repo/scenarios >comment.md 2>err || fail "diff of two folders: exit $?: $(cat err)"
 for line in '^The scenario `repo/scenarios/cart.yaml` ends differently: Succeeded → \*\*Failed\*\*.$' '^`test/old` is removed$' '^`test/new` is new$' '^1 of 3 recorded releases would have ended differently.$' \
     '^| 2026-12-18T19:03:47Z | rolled back | \*\*promoted\*\* |$' 'a bad minute for the cart.*| Succeeded → \*\*Failed\*\* |'; do
     grep -q "$line" comment.md || fail "the comment lacks $line: $(cat comment.md)"
