@@ -42,12 +42,14 @@ test_the_success_rate_of_a_gateway_keeps_its_errors() {
 test_a_rate_over_the_status_of_the_pods_loses() {
     loses query="$own_errors"
     loses query="$(error_share http_requests_total "$own_pods" status increase)"
+    loses query="$(error_share envoy_cluster_upstream_rq "$own_pods" envoy_response_code)"
     loses query="$(error_share istio_requests_total "reporter=\"destination\",$workload" response_code)"
 }
 test_callers_gateways_and_recording_rules_keep_their_errors() {
     keeps query="$(error_share istio_requests_total "reporter=\"source\",$workload" response_code)"
     keeps query="$(error_share traefik_service_requests_total 'service=~"{{ namespace }}-{{ target }}-canary-.*"' code)"
     keeps query="$(error_share traefik_service_requests_total 'pod=~"traefik-.*",service=~"{{ namespace }}-{{ target }}-canary-.*"' code)"
+    keeps query="$(error_share envoy_cluster_upstream_rq 'pod=~"envoy-.*",envoy_cluster_name=~"{{ namespace }}_{{ target }}-canary_.*"' envoy_response_code)"
     keeps query="$(error_share workload:istio_requests_total "$workload" response_code)"
     keeps query="$(error_share workload:istio_requests_total "reporter=\"destination\",$workload" response_code)"
     keeps query="$(error_share pod:http_requests_total "$own_pods" status)"
