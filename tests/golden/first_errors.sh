@@ -78,6 +78,14 @@ test_a_busy_row_keeps_its_exact_figures() {
     jq '.cells[:2]' "$out" | diff exact -
     holds '[.cells[].rollback.exact != null] == [true, true, false, false]'
 }
+test_a_window_too_long_for_scrapes_stays_exact() {
+    service interval=1h
+    sed -i 's/interval: 1m, thresholdRange: {min: 99}/interval: 168h, thresholdRange: {min: 100}/' web.yaml
+    sweep --rps 0.01 --errors 1% -o json --scrape-interval 0
+    jq .cells "$out" >exact
+    sweep --rps 0.01 --errors 1% -o json
+    jq .cells "$out" | diff exact -
+}
 
 # ---- the sentence ----
 
