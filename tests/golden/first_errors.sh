@@ -61,6 +61,14 @@ test_a_native_histogram_loses_and_a_classic_counter_does_not() {
     loses notes='series: http_request_duration_seconds histogram=native'
     stops 0.74 1 notes='series: http_request_duration_seconds_count'
 }
+# A release has about 20 errors. Nearly each is the first of its pod, so few samples show one.
+test_the_samples_of_mann_whitney_lose() {
+    service pods=100 interval=2m threshold=1 notes='judge.request-success-rate: mann-whitney bounds=ignore'
+    sweep --rps 2 --errors 5% -o json
+    holds '.cells[0].rollback.p < 0.1'
+    sweep --rps 2 --errors 5% -o json --scrape-interval 0
+    holds '.cells[0].rollback.p > 0.9'
+}
 test_the_pods_may_come_from_the_autoscaler() {
     service pods=1 interval=1m threshold=4
     sed -i '/replicas:/d; s/^  service:/  autoscalerRef: {apiVersion: autoscaling\/v2, kind: HorizontalPodAutoscaler, name: web}\n&/' web.yaml
