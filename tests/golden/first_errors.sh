@@ -111,6 +111,15 @@ test_sweep_says_it_above_the_table_in_json_and_in_the_report() {
     for i in 0 1 2; do "$coalmine" sweep web.yaml --runs 2000 --rps 6,500 --errors 0.1%,3% -o json --shard $i/3 >$i.json; done
     "$coalmine" sweep --merge ./?.json | cmp whole -
 }
+test_the_series_are_those_of_each_pod_if_the_files_tell_the_pods() {
+    service notes='replicas: "6"'
+    sed -i '1,/^---/d' web.yaml
+    sweep --rps 5 --errors 5%
+    tells 'With 10 such series in each pod,'
+    sed -i 's|coalmine.dev/replicas: "6"||' web.yaml
+    sweep --rps 2 --errors 5%
+    tells 'With 10 such series in all,'
+}
 test_a_canary_that_has_lost_most_is_told_what_it_could_catch() {
     service pods=30
     sweep --rps 2 --errors 5%
