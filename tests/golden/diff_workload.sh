@@ -2,8 +2,8 @@
 # How `diff` marks edits of the Deployment and its autoscaler. A change of pods is no change of policy.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-# shellcheck source=tests/support/web_app.sh
-. "$root/tests/support/web_app.sh"
+# shellcheck source=tests/support/web_objects.sh
+. "$root/tests/support/web_objects.sh"
 
 # Each object has a file of its own, as in most repositories.
 side() { # FOLDER DEPLOYMENT CANARY [AUTOSCALER]

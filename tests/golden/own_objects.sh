@@ -2,8 +2,8 @@
 # Every command finds the same autoscaler for a Canary, and takes an object without a namespace as the last resort.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-# shellcheck source=tests/support/web_app.sh
-. "$root/tests/support/web_app.sh"
+# shellcheck source=tests/support/web_objects.sh
+. "$root/tests/support/web_objects.sh"
 
 # The first step has one pod, so its share tells how many pods a command has found.
 first_step_has() { # PERCENT

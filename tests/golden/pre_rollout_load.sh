@@ -2,8 +2,8 @@
 # In blue/green, a background load in pre-rollout gives the first check its requests. Only then is CM505 silent about it.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-# shellcheck source=tests/support/web_app.sh
-. "$root/tests/support/web_app.sh"
+# shellcheck source=tests/support/web_objects.sh
+. "$root/tests/support/web_objects.sh"
 
 to_canary=http://web-canary.shop/
 hook() { echo "{name: $1, type: $1, url: 'http://flagger-loadtester.shop/', metadata: {${3:+type: $3, }cmd: '$2'}}"; } # TYPE COMMAND [TASK]

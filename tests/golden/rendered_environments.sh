@@ -2,8 +2,8 @@
 # `check` keeps two rendered files of one folder apart if each has the target and its Canary.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-# shellcheck source=tests/support/web_app.sh
-. "$root/tests/support/web_app.sh"
+# shellcheck source=tests/support/web_objects.sh
+. "$root/tests/support/web_objects.sh"
 
 ns='' # as in the output of helm template
 render() { # CANARY_HOST [ROUTE_HOST]

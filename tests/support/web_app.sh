@@ -1,39 +1,44 @@
 # shellcheck shell=bash
-# The objects of an application "web", for tests of what a Canary finds beside it. Each function prints one YAML document.
-# $ns replaces the namespace, and an empty $ns leaves it out.
-
-web_metadata() { # [NAME]
-    local namespace=${ns-shop}
-    echo "name: ${1:-web}${namespace:+, namespace: $namespace}"
-}
-web_deployment() { # [REPLICAS [PROBE_DELAY]]
-    cat <<END
---- {apiVersion: apps/v1, kind: Deployment, metadata: {$(web_metadata)}, spec: {${1:+replicas: $1, }selector: {matchLabels: {app: web}},
-  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "web:v1", ports: [{containerPort: 80}],
-    resources: {requests: {cpu: 100m}}, lifecycle: {preStop: {sleep: {seconds: 10}}},
-    readinessProbe: {httpGet: {path: /ready, port: 80}, initialDelaySeconds: ${2:-0}}}]}}}}
+# Small manifests of the application shop/web, for tests that source cases.sh. Each function writes one file.
+canary() { # reads $provider, $service, $steps, $metrics, $notes and $more, which are parts of YAML maps
+    local rate='{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}'
+    cat >canary.yaml <<END
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: web, namespace: shop, annotations: {${notes-}}}
+spec:
+  ${provider-provider: istio}
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+  service: {${service-port: 8080}}
+  analysis: {interval: 1m, threshold: 3, ${steps-stepWeights: [10, 50]},
+    metrics: [${metrics-$rate}], ${more-}}
 END
 }
-web_hpa() { # MIN MAX [NAME]
-    cat <<END
---- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {$(web_metadata "${3-}")},
-  spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: $1, maxReplicas: $2}}
+deployment() { # CONTAINER_FIELDS [POD_FIELDS]
+    cat >deployment.yaml <<END
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, namespace: shop}
+spec:
+  replicas: 4
+  selector: {matchLabels: {app: web}}
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "web:1", $1}], ${2-}}}
 END
 }
-# MODE is istio, pods or in-place. $scaled adds an autoscalerRef, and $pods the annotation coalmine.dev/replicas.
-web_canary() { # MODE [SPEC_FIELDS]
-    local provider=kubernetes notes='coalmine.dev/series: http_requests_total status=code'
-    case $1 in
-    istio) provider=istio notes='' ;;
-    pods) notes+=', coalmine.dev/weight-by: pods' ;;
-    in-place) notes+=', coalmine.dev/in-place: "true"' ;;
-    esac
-    [ -z "${pods-}" ] || notes="coalmine.dev/replicas: \"$pods\", $notes"
-    cat <<END
---- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {$(web_metadata), annotations: {$notes}},
-  spec: {${2:+$2, }provider: $provider, targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80},
-    ${scaled:+"autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: web},"}
-    analysis: {interval: 1m, threshold: 3, stepWeights: [10, 25, 50],
-      metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}}
+template() { # QUERY [TYPE]
+    cat >template.yaml <<END
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: own, namespace: shop}
+spec:
+  provider: {type: ${2-prometheus}, address: "http://127.0.0.1:1", secretRef: {name: keys}}
+  query: |
+    $1
 END
+}
+# shellcheck disable=SC2154 # cases.sh sets them
+finds() { # RULES [OPTION]...: the warnings and errors of `check .`; `says` then searches its JSON
+    "$coalmine" check . -q -o json "${@:2}" >"$out" 2>"$err" || [ $? = 1 ]
+    [ "$(jq -r '[.findings[] | select(.severity != "info").id] | sort | join(" ")' "$out")" = "$1" ] ||
+        fail "expected '$1' in: $(cat "$out" "$err" ./*.yaml)"
 }
