@@ -1,7 +1,7 @@
 /*
  * adapters/base/json_scan.h — the grammar of JSON, one token at a time.
  *
- * Objects of the API (json.h) and answers of metric servers (metrics/answer_json.h) build their
+ * Objects of the API (json.h) and answers of metric servers (answer_json.h) build their
  * trees from these tokens. The scanner allocates nothing, and its caller knows what is nested
  * where.
  */

@@ -10,7 +10,7 @@
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/defaults.h"
 #include "adapters/manifest/judge_spec.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "engine/duration.h"
 
 #define OBSERVE_ONLY ANNOTATION_PREFIX "observe-only"

@@ -4,7 +4,7 @@
 
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/spelling.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "engine/duration.h"
 #include "engine/num.h"
 #include "engine/pace.h"

@@ -2,7 +2,7 @@
 #ifndef COALMINE_MANIFEST_GATEWAY_SERIES_H
 #define COALMINE_MANIFEST_GATEWAY_SERIES_H
 
-#include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/promql/promql_tree.h"
 #include "adapters/yaml/node.h"
 
 struct gateway_series {

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/words.h"
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/queries/statuses.h"
 
 static bool is_only(const struct promql_matcher *m)
 {

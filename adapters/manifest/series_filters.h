@@ -3,7 +3,7 @@
 #define COALMINE_MANIFEST_SERIES_FILTERS_H
 
 #include "adapters/manifest/annotations.h"
-#include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/promql/promql_tree.h"
 
 struct series_filter {
     struct promql_matcher matcher;

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "adapters/manifest/reader.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/providers/types.h"
 
 static void read_secret_ref(struct reader *r, const struct node *map, const struct place *at,
                             const char **ret_name)

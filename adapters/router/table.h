@@ -4,14 +4,14 @@
  *
  * To add one: a line here, and a file adapters/router/NAME.c that defines router_NAME (build.h) and
  * features_NAME (features.h). `check`, the operator and `render` follow from these. The schema
- * crds/canary.yaml needs the name, metrics/builtin.c the queries, and the chart rights to a kind
+ * crds/canary.yaml needs the name, queries/builtin.c the queries, and the chart rights to a kind
  * that is new in base/resource.h: tests/unit/test_names_everywhere.c proves all three.
  */
 #ifndef COALMINE_ROUTER_TABLE_H
 #define COALMINE_ROUTER_TABLE_H
 
 /*
- * X(spec.provider, EXACT or PREFIX, router_, features_, family of queries in metrics/builtin.c)
+ * X(spec.provider, EXACT or PREFIX, router_, features_, family of queries in queries/builtin.c)
  * PREFIX: the string may go on, as in `smi:v1alpha1:istio`. An exact match comes first, then the
  * longest prefix. In the order of the schema.
  */

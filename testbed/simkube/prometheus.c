@@ -4,9 +4,9 @@
 
 #include "adapters/base/url.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/exporters.h"
+#include "adapters/metrics/promql/exporters.h"
 #include "adapters/metrics/pod_names.h"
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/queries/statuses.h"
 #include "engine/num.h"
 
 #define USUAL_LATENCY "100ms"

@@ -8,7 +8,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 

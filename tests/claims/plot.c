@@ -1,7 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "adapters/yaml/yaml_out.h"
 #include "engine/hook_time.h"
 #include "engine/judge.h"

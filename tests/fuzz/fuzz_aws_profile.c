@@ -4,7 +4,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "adapters/metrics/aws_profile.h"
+#include "adapters/metrics/providers/aws_profile.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <math.h>
 
-#include "adapters/metrics/matrix.h"
+#include "adapters/metrics/providers/matrix.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/metrics/provider_int.h"
+#include "adapters/metrics/providers/provider_int.h"
 
 #define KEYS_MAX 16
 #define NOW_MS 1700000000000

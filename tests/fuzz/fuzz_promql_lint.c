@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <stdint.h>
 
-#include "adapters/metrics/promql_lint.h"
+#include "adapters/metrics/promql/promql_lint.h"
 #include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/metrics/query_window.h"
+#include "adapters/metrics/promql/query_window.h"
 #include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

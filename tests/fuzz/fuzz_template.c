@@ -3,7 +3,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "adapters/metrics/template.h"
+#include "adapters/metrics/template/template.h"
 #include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "adapters/metrics/provider.h"
+#include "adapters/metrics/providers/provider.h"
 #include "tests/support/script.h"
 
 #define PROMETHEUS_NOW_MS INT64_C(1767225600000) /* 2026-01-01 */

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-#include "adapters/metrics/provider.h"
+#include "adapters/metrics/providers/provider.h"
 
 /* A port that nobody listened on a moment ago. */
 uint16_t free_port(void);

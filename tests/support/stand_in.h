@@ -10,7 +10,7 @@
 
 #include "adapters/base/arena.h"
 #include "adapters/base/clock.h"
-#include "adapters/metrics/provider.h"
+#include "adapters/metrics/providers/provider.h"
 
 extern struct http_client *http;
 extern struct arena *arena;

@@ -11,8 +11,8 @@
 #include <time.h>
 
 #include "adapters/base/json.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/model.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/template/model.h"
 #include "adapters/yaml/node.h"
 #include "tests/support/prometheus.h"
 #include "tests/support/suite.h"

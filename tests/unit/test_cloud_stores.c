@@ -7,7 +7,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/server_login.h"
+#include "adapters/metrics/providers/server_login.h"
 #include "tests/support/suite.h"
 
 #define GOOGLE "https://monitoring.googleapis.com/v1/projects/p/location/global/prometheus"

@@ -1,5 +1,5 @@
 /*
- * The contract for answers (adapters/metrics/evidence.h): every metric source meets the same
+ * The contract for answers (adapters/metrics/providers/evidence.h): every metric source meets the same
  * cases, and what decides is the same for all. A new source does not compile here until it has a
  * row; a case that it cannot have is a text that says why, behind NOT.
  */
@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "adapters/kube/client.h"
-#include "adapters/metrics/model.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/template/model.h"
+#include "adapters/metrics/providers/types.h"
 #include "tests/support/stand_in.h"
 #include "tests/support/suite.h"
 

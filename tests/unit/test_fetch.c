@@ -6,7 +6,7 @@
 
 #include "tools/audit/fetch/fetch.h"
 #include "tools/init/series/prometheus.h"
-#include "adapters/metrics/matrix.h"
+#include "adapters/metrics/providers/matrix.h"
 #include "tests/support/suite.h"
 
 static struct {

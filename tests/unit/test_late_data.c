@@ -1,5 +1,5 @@
 /*
- * The operator against vendors whose data arrive late (adapters/metrics/settling.h).
+ * The operator against vendors whose data arrive late (adapters/metrics/providers/settling.h).
  * The source counts errors per minute, and a version that is broken has 100 of them.
  */
 #include <check.h>

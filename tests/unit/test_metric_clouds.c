@@ -10,7 +10,7 @@
 
 #include "adapters/base/json.h"
 #include "adapters/http/server.h"
-#include "adapters/metrics/aws_profile.h"
+#include "adapters/metrics/providers/aws_profile.h"
 #include "tests/support/stand_in.h"
 #include "tests/support/suite.h"
 

@@ -9,8 +9,8 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/manifest/canary_fields.h"
 #include "adapters/yaml/node.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/providers/types.h"
 #include "adapters/router/features.h"
 #include "tests/support/suite.h"
 
@@ -172,7 +172,7 @@ START_TEST(every_provider_has_its_own_queries)
     for (const struct provider_row *r = provider_rows; r->provider; r++)
         ck_assert_msg(strcmp(builtin_name(builtin_find(r->provider, BUILTIN_STRICT)), r->queries) ==
                           0,
-                      "%s: metrics/builtin.c has no queries '%s'", r->provider, r->queries);
+                      "%s: queries/builtin.c has no queries '%s'", r->provider, r->queries);
 }
 END_TEST
 

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/metrics/model.h"
+#include "adapters/metrics/template/model.h"
 #include "sim/rng.h"
 #include "tests/support/prometheus.h"
 #include "tests/support/suite.h"

@@ -5,8 +5,8 @@
 
 #include "adapters/base/clock.h"
 #include "adapters/http/http.h"
-#include "adapters/metrics/promql_eval.h"
-#include "adapters/metrics/promql_lint.h"
+#include "adapters/metrics/promql/promql_eval.h"
+#include "adapters/metrics/promql/promql_lint.h"
 #include "sim/rng.h"
 #include "tests/support/prometheus.h"
 #include "tests/support/suite.h"

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "adapters/base/arena.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/promql_lint.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/promql/promql_lint.h"
 #include "tests/support/suite.h"
 
 static const char *const good[] = {

@@ -1,8 +1,8 @@
 /* A comment never changes what a server is asked, unless Flagger's text is wanted. */
 #include <string.h>
 
-#include "adapters/metrics/provider.h"
-#include "adapters/metrics/query_window.h"
+#include "adapters/metrics/providers/provider.h"
+#include "adapters/metrics/promql/query_window.h"
 #include "tests/support/suite.h"
 
 static const struct {

@@ -2,10 +2,10 @@
  */
 #include <string.h>
 
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/model.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/template/model.h"
 #include "adapters/base/json_build.h"
-#include "adapters/metrics/query_in_place.h"
+#include "adapters/metrics/queries/query_in_place.h"
 #include "adapters/yaml/node.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"

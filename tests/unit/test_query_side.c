@@ -1,6 +1,6 @@
 /* The question about the primary that follows from a query about the new version. */
-#include "adapters/metrics/gateways.h"
-#include "adapters/metrics/query_side.h"
+#include "adapters/metrics/queries/gateways.h"
+#include "adapters/metrics/queries/query_side.h"
 #include "tests/support/suite.h"
 
 #define PODS "-[0-9a-z]+-[0-9a-z]+"

@@ -1,5 +1,5 @@
 /* Which Datadog queries count both versions. */
-#include "adapters/metrics/query_tags.h"
+#include "adapters/metrics/queries/query_tags.h"
 #include "tests/support/suite.h"
 
 static const struct query {

@@ -1,5 +1,5 @@
-/* The windows that queries name: see adapters/metrics/query_window.h. */
-#include "adapters/metrics/query_window.h"
+/* The windows that queries name: see adapters/metrics/promql/query_window.h. */
+#include "adapters/metrics/promql/query_window.h"
 #include "tests/support/suite.h"
 
 static const struct {

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/metrics/answer_json.h"
-#include "adapters/metrics/template.h"
+#include "adapters/metrics/providers/answer_json.h"
+#include "adapters/metrics/template/template.h"
 #include "adapters/base/url.h"
 #include "adapters/notify/notify.h"
 #include "tests/support/suite.h"

@@ -19,7 +19,7 @@
 
 #include "adapters/base/json.h"
 #include "adapters/http/server.h"
-#include "adapters/metrics/provider.h"
+#include "adapters/metrics/providers/provider.h"
 #include "tools/scenario/histogram.h"
 #include "tools/whatif/trace.h"
 #include "tests/support/prometheus.h"

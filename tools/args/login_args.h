@@ -2,7 +2,7 @@
 #ifndef COALMINE_ARGS_LOGIN_ARGS_H
 #define COALMINE_ARGS_LOGIN_ARGS_H
 
-#include "adapters/metrics/server_login.h"
+#include "adapters/metrics/providers/server_login.h"
 #include "tools/args/args.h"
 
 /* clang-format off */

@@ -5,7 +5,7 @@
 #ifndef COALMINE_CHECK_FILLED_H
 #define COALMINE_CHECK_FILLED_H
 
-#include "adapters/metrics/template.h"
+#include "adapters/metrics/template/template.h"
 #include "adapters/yaml/node.h"
 
 enum fill_style {

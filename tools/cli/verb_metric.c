@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include "adapters/flight/why.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/promql_text.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/promql/promql_text.h"
+#include "adapters/metrics/providers/types.h"
 #include "tools/args/flight_args.h"
 #include "tools/args/login_args.h"
 #include "tools/args/process.h"

@@ -8,7 +8,7 @@
 #include "adapters/base/clock.h"
 #include "tools/files/manifests.h"
 #include "adapters/kube/client.h"
-#include "adapters/metrics/server_login.h"
+#include "adapters/metrics/providers/server_login.h"
 
 /* The settings and clients that all metric queries of a command share. The inputs are borrowed. */
 struct asking {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/metrics/provider.h"
+#include "adapters/metrics/providers/provider.h"
 #include "tools/args/offered_commands.h"
 
 #define MINOR_VERSION_MIN 26 /* as kubeVersion in the chart */

@@ -4,9 +4,9 @@
 #include "tools/convert/rewriting.h"
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/defaults.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/exporters.h"
-#include "adapters/metrics/model.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/promql/exporters.h"
+#include "adapters/metrics/template/model.h"
 
 static void say(const struct rewriting *r, const char *kind, uint32_t index, const char *what,
                 const char *hint)

@@ -5,7 +5,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "engine/judge.h"
 #include "tools/prove/policy.h"
 #include "tools/whatif/usual.h"

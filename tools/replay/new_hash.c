@@ -4,9 +4,9 @@
 
 #include "adapters/base/json.h"
 #include "adapters/base/strbuf.h"
-#include "adapters/metrics/model.h"
-#include "adapters/metrics/promql_tree.h"
-#include "adapters/metrics/requests.h"
+#include "adapters/metrics/template/model.h"
+#include "adapters/metrics/promql/promql_tree.h"
+#include "adapters/metrics/queries/requests.h"
 
 #define TIMEOUT_MS 60000
 

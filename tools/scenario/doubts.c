@@ -1,7 +1,7 @@
 /* Warnings about parts of a scenario that other parts override. They change no verdict. */
 #include <string.h>
 
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "tools/scenario/draft.h"
 
 #define DOUBTS_MAX 32

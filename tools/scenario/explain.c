@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "tools/scenario/show.h"
 #include "adapters/router/features.h"
 #include "engine/duration.h"

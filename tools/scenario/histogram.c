@@ -7,7 +7,7 @@
 #include "adapters/base/decode.h"
 #include "adapters/base/json.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/queries/query_meaning.h"
 #include "adapters/spreadsheet/table.h"
 #include "engine/num.h"
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "adapters/metrics/exporters.h"
+#include "adapters/metrics/promql/exporters.h"
 #include "engine/num.h"
 #include "tools/scenario/known_series.h"
 

@@ -5,7 +5,7 @@
 #ifndef COALMINE_SCENARIO_MEANING_H
 #define COALMINE_SCENARIO_MEANING_H
 
-#include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/queries/query_meaning.h"
 #include "adapters/yaml/node.h"
 #include "engine/spec.h"
 

@@ -4,7 +4,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "adapters/router/router.h"
 #include "tools/scenario/draft.h"
 #include "tools/scenario/editor.h"

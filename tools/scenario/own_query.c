@@ -6,7 +6,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/manifest/protocol.h"
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/queries/statuses.h"
 #include "tools/scenario/query_source.h"
 
 #define ASSUMED_RPS 1000

@@ -2,9 +2,9 @@
  * The labels of simulated series (selection.h): those of the MetricSeries, or else those that the
  * query names. The matchers have been applied, so it only matters which series share a value.
  */
-#include "adapters/metrics/exporters.h"
-#include "adapters/metrics/query_labels.h"
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/promql/exporters.h"
+#include "adapters/metrics/queries/query_labels.h"
+#include "adapters/metrics/queries/statuses.h"
 #include "tools/scenario/selection.h"
 
 /* How many values of the label pass the selector: 0 = not known, 1, or 2 for several. */

@@ -1,8 +1,8 @@
 /* What the name of a series says about its contents (selection.h). */
 #include "adapters/base/chars.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/exporters.h"
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/promql/exporters.h"
+#include "adapters/metrics/queries/statuses.h"
 #include "engine/num.h"
 #include "tools/scenario/selection.h"
 

@@ -3,7 +3,7 @@
 
 #include "adapters/base/measured.h"
 #include "adapters/base/quote.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "tools/scenario/show_parts.h"
 #include "adapters/base/strbuf.h"
 #include "engine/render.h"

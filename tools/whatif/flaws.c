@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "adapters/manifest/gateway_series.h"
-#include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/promql/promql_tree.h"
 #include "engine/num.h"
 #include "tools/files/policy_findings.h"
 #include "tools/whatif/files.h"

@@ -1,7 +1,7 @@
 #include "tools/whatif/usual.h"
 
 #include "adapters/base/json_build.h"
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/queries/statuses.h"
 #include "sim/verdict.h"
 
 unsigned usual_assumptions(const struct whatif_setup *s)

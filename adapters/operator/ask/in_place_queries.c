@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/metrics/model.h"
-#include "adapters/metrics/query_in_place.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/template/model.h"
+#include "adapters/metrics/queries/query_in_place.h"
+#include "adapters/metrics/providers/types.h"
 #include "adapters/operator/ask/in_place.h"
 
 static const struct node *selector_of(struct op_tick *t)

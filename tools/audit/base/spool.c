@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "adapters/manifest/document.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/providers/types.h"
 #include "adapters/store/sql.h"
 #include "tools/argo/convert.h"
 #include "tools/scenario/known_series.h"

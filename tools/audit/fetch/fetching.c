@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/metrics/matrix.h"
-#include "adapters/metrics/retry.h"
+#include "adapters/metrics/providers/matrix.h"
+#include "adapters/metrics/providers/retry.h"
 #include "engine/num.h"
 
 #define PIECE_POINTS 10000u /* Prometheus answers 11,000 at most */

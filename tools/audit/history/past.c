@@ -4,7 +4,7 @@
 #include <sqlite3.h>
 #include <string.h>
 
-#include "adapters/metrics/query_window.h"
+#include "adapters/metrics/promql/query_window.h"
 #include "engine/hash.h"
 #include "tools/args/flight_args.h"
 #include "tools/args/process.h"

@@ -3,7 +3,7 @@
 
 #include "adapters/base/words.h"
 #include "adapters/manifest/lookup.h"
-#include "adapters/metrics/exporters.h"
+#include "adapters/metrics/promql/exporters.h"
 #include "tools/audit/history/past_parts.h"
 #include "tools/init/series/probes.h"
 

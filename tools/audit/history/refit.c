@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/metrics/query_window.h"
+#include "adapters/metrics/promql/query_window.h"
 #include "tools/audit/base/spool.h"
 #include "tools/init/app.h"
 

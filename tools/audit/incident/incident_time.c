@@ -7,7 +7,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/time.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/query_window.h"
+#include "adapters/metrics/promql/query_window.h"
 #include "adapters/spreadsheet/cell.h"
 #include "adapters/spreadsheet/table.h"
 #include "tools/scenario/typed_date.h"

@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "adapters/base/words.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/gateways.h"
-#include "adapters/metrics/linkerd_probes.h"
-#include "adapters/metrics/model.h"
-#include "adapters/metrics/requests.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/queries/gateways.h"
+#include "adapters/metrics/queries/linkerd_probes.h"
+#include "adapters/metrics/template/model.h"
+#include "adapters/metrics/queries/requests.h"
 
 enum { UNCUT_NAME_MAX = 38 }; /* a pod's prefix had room for "-primary" and the whole hash */
 

@@ -3,10 +3,10 @@
 
 #include "tools/argo/condition_syntax.h"
 #include "tools/check/argo/argo.h"
-#include "adapters/metrics/promql_lint.h"
-#include "adapters/metrics/promql_tree.h"
-#include "adapters/metrics/query_meaning.h"
-#include "adapters/metrics/query_tags.h"
+#include "adapters/metrics/promql/promql_lint.h"
+#include "adapters/metrics/promql/promql_tree.h"
+#include "adapters/metrics/queries/query_meaning.h"
+#include "adapters/metrics/queries/query_tags.h"
 
 /* The form of a metric's result (a list or one value), if known, and its parsed query. */
 struct answers {

@@ -8,7 +8,7 @@
 #include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/annotations.h"
-#include "adapters/metrics/query_in_place.h"
+#include "adapters/metrics/queries/query_in_place.h"
 #include "tools/check/state.h"
 
 struct deciding_query {

@@ -2,9 +2,9 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/containers.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/linkerd_probes.h"
-#include "adapters/metrics/requests.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/queries/linkerd_probes.h"
+#include "adapters/metrics/queries/requests.h"
 #include "tools/check/cross/cross.h"
 
 #define PROFILE "ServiceProfile"

@@ -7,7 +7,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "adapters/router/ingress_class.h"
 #include "adapters/router/route_view.h"
 #include "tools/check/cross/cross.h"

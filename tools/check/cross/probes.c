@@ -2,7 +2,7 @@
 #include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/containers.h"
-#include "adapters/metrics/probe_names.h"
+#include "adapters/metrics/queries/probe_names.h"
 #include "tools/check/cross/cross.h"
 
 #define KEY ANNOTATION_PREFIX "series"

@@ -6,7 +6,7 @@
 #include "tools/check/internal.h"
 #include "tools/check/script_status.h"
 #include "adapters/manifest/targets.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "tools/loadtest/load_test.h"
 
 struct call {

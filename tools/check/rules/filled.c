@@ -5,8 +5,8 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/sops.h"
-#include "adapters/metrics/promql_text.h"
-#include "adapters/metrics/query_tags.h"
+#include "adapters/metrics/promql/promql_text.h"
+#include "adapters/metrics/queries/query_tags.h"
 #include "tools/check/internal.h"
 
 #define BLANKS " \t\r\n"

@@ -1,5 +1,5 @@
 /* Labels that leave a query without a value (CM418), or with several (CM419). */
-#include "adapters/metrics/query_labels.h"
+#include "adapters/metrics/queries/query_labels.h"
 #include "tools/check/internal.h"
 
 /*

@@ -5,9 +5,9 @@
 
 #include "adapters/base/words.h"
 #include "adapters/manifest/protocol.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/requests.h"
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/queries/requests.h"
+#include "adapters/metrics/queries/statuses.h"
 #include "adapters/yaml/node.h"
 
 bool query_has_only_http_status(struct check *c, const char *text)

@@ -2,15 +2,15 @@
 #include <string.h>
 
 #include "adapters/base/words.h"
-#include "adapters/metrics/refusal.h"
+#include "adapters/metrics/providers/refusal.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/pod_names.h"
-#include "adapters/metrics/promql_lint.h"
-#include "adapters/metrics/promql_text.h"
-#include "adapters/metrics/promql_tree.h"
-#include "adapters/metrics/template.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/promql/promql_lint.h"
+#include "adapters/metrics/promql/promql_text.h"
+#include "adapters/metrics/promql/promql_tree.h"
+#include "adapters/metrics/template/template.h"
+#include "adapters/metrics/providers/types.h"
 
 bool check_needs_duration(const char *provider_type)
 {

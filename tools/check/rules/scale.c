@@ -2,9 +2,9 @@
  * milliseconds. */
 #include <string.h>
 
-#include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/promql/promql_tree.h"
 #include "tools/check/internal.h"
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/queries/statuses.h"
 
 /* The least and the greatest value that a query can return. */
 struct span {

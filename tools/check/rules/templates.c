@@ -3,8 +3,8 @@
 
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
-#include "adapters/metrics/refusal.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/providers/refusal.h"
+#include "adapters/metrics/providers/types.h"
 
 static bool is_given(const struct node *n)
 {

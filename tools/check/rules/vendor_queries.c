@@ -3,8 +3,8 @@
 #include <strings.h>
 
 #include "adapters/base/words.h"
-#include "adapters/metrics/query_labels.h"
-#include "adapters/metrics/query_tags.h"
+#include "adapters/metrics/queries/query_labels.h"
+#include "adapters/metrics/queries/query_tags.h"
 #include "tools/check/internal.h"
 
 #define BLANKS " \t\r\n"

@@ -1,7 +1,7 @@
 /* A Canary as the rules see it: its values, and where each one stands in the file. */
 #include <string.h>
 
-#include "adapters/metrics/model.h"
+#include "adapters/metrics/template/model.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "engine/num.h"

@@ -1,7 +1,7 @@
 #include "tools/init/measure/first_requests.h"
 
 #include "adapters/base/words.h"
-#include "adapters/metrics/linkerd_probes.h"
+#include "adapters/metrics/queries/linkerd_probes.h"
 #include "tools/init/series/first_samples.h"
 
 #define SLOT "{{ interval }}"

@@ -3,8 +3,8 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/canary.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/query_side.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/queries/query_side.h"
 #include "tools/init/objects/canary_json.h"
 
 #define BLANKS " \t\r\n"

@@ -2,7 +2,7 @@
 #ifndef COALMINE_INIT_FORMER_H
 #define COALMINE_INIT_FORMER_H
 
-#include "adapters/metrics/statuses.h"
+#include "adapters/metrics/queries/statuses.h"
 #include "tools/init/app.h"
 
 /*

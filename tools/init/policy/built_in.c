@@ -2,8 +2,8 @@
 
 #include "adapters/base/words.h"
 #include "adapters/manifest/containers.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/probe_names.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/queries/probe_names.h"
 #include "adapters/yaml/node.h"
 #include "sim/models/buckets.h"
 

@@ -1,7 +1,7 @@
 #include "tools/init/series/clusters.h"
 
 #include "adapters/base/json_build.h"
-#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/queries/builtin.h"
 #include "tools/init/objects/former.h"
 
 #define LABEL_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_."

@@ -4,8 +4,8 @@
 
 #include "adapters/base/json.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/matrix.h"
-#include "adapters/metrics/retry.h"
+#include "adapters/metrics/providers/matrix.h"
+#include "adapters/metrics/providers/retry.h"
 #include "engine/num.h"
 
 enum { TIMEOUT_MS = 30000, STEP_MS = 60000, REASON_MAX = 300 };

@@ -3,7 +3,7 @@
 #define COALMINE_INIT_PROMETHEUS_H
 
 #include "adapters/base/json.h"
-#include "adapters/metrics/provider.h"
+#include "adapters/metrics/providers/provider.h"
 
 struct prometheus {
     const struct metric_provider *provider;

@@ -1,7 +1,7 @@
 #include "tools/init/series/renamed_namespace.h"
 
 #include "adapters/base/words.h"
-#include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/promql/promql_tree.h"
 
 const char *renamed_namespace_selector(struct arena *arena, const char *selector)
 {

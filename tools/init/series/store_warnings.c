@@ -1,9 +1,9 @@
 #include "tools/init/series/store_warnings.h"
 
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/model.h"
-#include "adapters/metrics/query_side.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/template/model.h"
+#include "adapters/metrics/queries/query_side.h"
+#include "adapters/metrics/providers/types.h"
 #include "tools/init/series/clusters.h"
 #include "tools/init/series/double_scrapes.h"
 #include "tools/init/series/renamed_namespace.h"

@@ -2,10 +2,10 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/base/words.h"
-#include "adapters/metrics/builtin.h"
-#include "adapters/metrics/promql_tree.h"
-#include "adapters/metrics/requests.h"
-#include "adapters/metrics/types.h"
+#include "adapters/metrics/queries/builtin.h"
+#include "adapters/metrics/promql/promql_tree.h"
+#include "adapters/metrics/queries/requests.h"
+#include "adapters/metrics/providers/types.h"
 #include "adapters/yaml/node.h"
 #include "engine/num.h"
 

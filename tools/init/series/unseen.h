@@ -5,7 +5,7 @@
 #ifndef COALMINE_INIT_UNSEEN_H
 #define COALMINE_INIT_UNSEEN_H
 
-#include "adapters/metrics/exporters.h"
+#include "adapters/metrics/promql/exporters.h"
 #include "tools/client/metric_ask.h"
 #include "tools/init/series/prometheus.h"
 
