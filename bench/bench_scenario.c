@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "tools/scenario/scenario.h"
-#include "tools/scenario/show.h"
+#include "tools/scenario/trace/show.h"
 #include "bench/count.h"
 
 #define ROUNDS 7

@@ -2,7 +2,7 @@
 #ifndef COALMINE_STORY_READ_H
 #define COALMINE_STORY_READ_H
 
-#include "tools/scenario/field.h"
+#include "tools/scenario/data/field.h"
 #include "testbed/story/story.h"
 
 enum { NAMES_MAX = 64 };

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "adapters/yaml/node.h"
-#include "tools/scenario/field.h"
+#include "tools/scenario/data/field.h"
 #include "testbed/swarm/swarm.h"
 
 /* ---- writing ---- */

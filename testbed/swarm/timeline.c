@@ -6,8 +6,8 @@
 
 #include "tools/args/profile.h"
 #include "adapters/base/quote.h"
-#include "tools/scenario/show.h"
-#include "tools/scenario/timeline.h"
+#include "tools/scenario/trace/show.h"
+#include "tools/scenario/output/timeline.h"
 #include "testbed/story/story.h"
 #include "testbed/swarm/run.h"
 

@@ -1,5 +1,5 @@
 /* CSV: times never go back, and mistakes stand in a line that exists. */
-#include "tools/scenario/series.h"
+#include "tools/scenario/data/series.h"
 
 #include <stdlib.h>
 

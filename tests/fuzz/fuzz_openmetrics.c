@@ -2,7 +2,7 @@
  * OpenMetrics and Prometheus JSON: the first line is the selector (empty = the only series), the
  * rest the text. Times never go back and begin at 0.
  */
-#include "tools/scenario/series.h"
+#include "tools/scenario/data/series.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -5,7 +5,7 @@
  * "# export.csv" is that file.
  */
 #include "tools/scenario/scenario.h"
-#include "tools/scenario/show.h"
+#include "tools/scenario/trace/show.h"
 
 #include <stdio.h>
 #include <stdlib.h>

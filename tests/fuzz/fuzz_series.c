@@ -2,7 +2,7 @@
  * Series notation: whatever is accepted holds no more samples than promised, and what is refused is
  * refused within the text. A text that was accepted is accepted again behind another.
  */
-#include "tools/scenario/series.h"
+#include "tools/scenario/data/series.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/scenario/histogram.h"
+#include "tools/scenario/data/histogram.h"
 #include "tools/whatif/trace.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

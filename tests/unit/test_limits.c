@@ -22,7 +22,7 @@
 #include "tests/support/script.h"
 #include "tests/support/suite.h"
 #include "tools/check/check.h"
-#include "tools/scenario/series.h"
+#include "tools/scenario/data/series.h"
 
 #define TEXT(...) arena_printf(arena, __VA_ARGS__)
 enum { KIB = 1 << 10, MIB = 1 << 20 };

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/scenario/objects.h"
-#include "tools/scenario/histogram.h"
+#include "tools/scenario/read/objects.h"
+#include "tools/scenario/data/histogram.h"
 #include "tools/whatif/whatif.h"
 #include "engine/judge.h"
 #include "sim/stat.h"

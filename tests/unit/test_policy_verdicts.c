@@ -41,7 +41,7 @@ static const struct workload {
 
 static const char *const bounds[] = {"0.05", "0.2", "0.5", "2", "+Inf"};
 
-/* The mean latency of the healthy service that all verbs assume (tools/scenario/healthy.c). */
+/* The mean latency of the healthy service that all verbs assume (tools/scenario/service/healthy.c). */
 #define MEAN_S 0.0586
 
 /* The share of requests within this time: half take up to 50 ms, and the rest up to 200 ms. */

@@ -4,7 +4,7 @@
 
 #include "sim/models/policy.h"
 #include "tests/support/suite.h"
-#include "tools/scenario/meaning.h"
+#include "tools/scenario/service/meaning.h"
 #include "tools/scenario/scenario.h"
 
 #define OF(pods) "namespace=\"{{ namespace }}\", pod=~\"" pods "\""

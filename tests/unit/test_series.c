@@ -1,5 +1,5 @@
 /* Time series in scenarios: promtool's notation and CSV. */
-#include "tools/scenario/series.h"
+#include "tools/scenario/data/series.h"
 
 #include <check.h>
 #include <string.h>

@@ -20,7 +20,7 @@
 #include "adapters/base/json.h"
 #include "adapters/http/server.h"
 #include "adapters/metrics/providers/provider.h"
-#include "tools/scenario/histogram.h"
+#include "tools/scenario/data/histogram.h"
 #include "tools/whatif/trace.h"
 #include "tests/support/prometheus.h"
 #include "tests/support/suite.h"

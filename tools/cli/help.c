@@ -3,7 +3,7 @@
 #include "tools/cli/frame.h"
 #include "tools/cli/help_text.h"
 #include "tools/cli/verbs.h"
-#include "tools/scenario/guesses.h"
+#include "tools/scenario/read/guesses.h"
 
 #include <stdlib.h>
 #include <string.h>

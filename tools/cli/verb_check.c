@@ -7,7 +7,7 @@
 #include "tools/cli/verbs.h"
 #include "tools/client/check_cluster.h"
 #include "tools/files/scenario_inputs.h"
-#include "tools/scenario/named_paths.h"
+#include "tools/scenario/read/named_paths.h"
 #include "adapters/manifest/spelling.h"
 #include "engine/num.h"
 

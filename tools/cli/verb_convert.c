@@ -12,7 +12,7 @@
 #include "tools/convert/convert.h"
 #include "tools/files/inputs.h"
 #include "tools/files/manifests.h"
-#include "tools/scenario/objects.h"
+#include "tools/scenario/read/objects.h"
 
 static struct object like_file(const struct written_file *f, uint32_t number)
 {

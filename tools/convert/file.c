@@ -5,7 +5,7 @@
 #include "adapters/base/resource.h"
 #include "adapters/yaml/lines.h"
 #include "tools/convert/convert.h"
-#include "tools/scenario/objects.h"
+#include "tools/scenario/read/objects.h"
 
 struct copying {
     struct conversion *conversion;

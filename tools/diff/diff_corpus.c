@@ -10,7 +10,7 @@
 #include "adapters/base/words.h"
 #include "tools/files/scenario_file.h"
 #include "tools/files/scenario_inputs.h"
-#include "tools/scenario/show.h"
+#include "tools/scenario/trace/show.h"
 #include "tools/settings/not_known.h"
 #include "tools/whatif/whatif.h"
 #include "engine/duration.h"

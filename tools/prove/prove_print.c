@@ -6,7 +6,7 @@
 #include "adapters/base/quote.h"
 #include "tools/args/profile.h"
 #include "tools/prove/policy.h"
-#include "tools/scenario/late.h"
+#include "tools/scenario/read/late.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
 #include "sim/prove/graph.h"

@@ -2,9 +2,9 @@
 
 #include "adapters/base/json_build.h"
 #include "engine/least.h"
-#include "tools/scenario/endings.h"
-#include "tools/scenario/show_parts.h"
-#include "tools/scenario/traffic_peak.h"
+#include "tools/scenario/expect/endings.h"
+#include "tools/scenario/trace/show_parts.h"
+#include "tools/scenario/expect/traffic_peak.h"
 
 bool trial_run(const struct trial *t)
 {

@@ -2,8 +2,8 @@
 #include "adapters/base/quote.h"
 #include "engine/duration.h"
 #include "engine/least.h"
-#include "tools/scenario/endings.h"
-#include "tools/scenario/pods_retry.h"
+#include "tools/scenario/expect/endings.h"
+#include "tools/scenario/expect/pods_retry.h"
 #include "tools/suite/test_suite.h"
 
 /* All runs of a scenario with simple pods. */

@@ -3,7 +3,7 @@
 #ifndef COALMINE_SUITE_TEST_COVERAGE_H
 #define COALMINE_SUITE_TEST_COVERAGE_H
 
-#include "tools/scenario/coverage.h"
+#include "tools/scenario/expect/coverage.h"
 
 struct coverage;
 struct test_case;

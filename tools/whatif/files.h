@@ -8,7 +8,7 @@
 #include "tools/files/manifests.h"
 #include "tools/scenario/healthy.h"
 #include "tools/loadtest/load_test.h"
-#include "tools/scenario/own_query.h"
+#include "tools/scenario/service/own_query.h"
 #include "tools/whatif/whatif.h"
 
 /*

@@ -1,7 +1,7 @@
 #include "tools/whatif/lost_hours.h"
 
 #include "adapters/base/time.h"
-#include "tools/scenario/saved_week.h"
+#include "tools/scenario/service/saved_week.h"
 
 #define MOST 0.7 /* of the losses must lie in the periods that are named */
 

@@ -9,7 +9,7 @@
 #include "adapters/metrics/providers/types.h"
 #include "adapters/store/sql.h"
 #include "tools/argo/convert.h"
-#include "tools/scenario/known_series.h"
+#include "tools/scenario/service/known_series.h"
 
 #define OBJECT_COLUMNS "(id INTEGER PRIMARY KEY, kind, ns, name, file, place, json, origin)"
 #define IS_SCALER "kind IN ('HorizontalPodAutoscaler', 'ScaledObject')"

@@ -6,7 +6,7 @@
 #include "engine/least.h"
 #include "tools/audit/incident/incident_save.h"
 #include "tools/paths/folders.h"
-#include "tools/scenario/approvals.h"
+#include "tools/scenario/read/approvals.h"
 #include "tools/scenario/incident_marks.h"
 
 #define MORE_CHECKS_MAX 5 /* the threshold may double, but not grow by more than this */

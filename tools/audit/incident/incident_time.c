@@ -10,7 +10,7 @@
 #include "adapters/metrics/promql/query_window.h"
 #include "adapters/spreadsheet/cell.h"
 #include "adapters/spreadsheet/table.h"
-#include "tools/scenario/typed_date.h"
+#include "tools/scenario/data/typed_date.h"
 
 #define EARLIEST_S 1e9 /* in 2001 */
 #define EXAMPLES "'2026-03-03 14:30', 'Tuesday 14:30 +01:00' or '3h ago', and a period as FROM..TO"

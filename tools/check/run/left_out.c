@@ -5,7 +5,7 @@
 #include "adapters/base/resource.h"
 #include "adapters/base/words.h"
 #include "tools/check/state.h"
-#include "tools/scenario/named_paths.h"
+#include "tools/scenario/read/named_paths.h"
 
 bool finding_is_left_out(const struct finding *f)
 {

@@ -5,8 +5,8 @@
 #include "adapters/base/resource.h"
 #include "adapters/base/words.h"
 #include "tools/check/state.h"
-#include "tools/scenario/known_series.h"
-#include "tools/scenario/named_paths.h"
+#include "tools/scenario/service/known_series.h"
+#include "tools/scenario/read/named_paths.h"
 
 struct series_summary {
     uint32_t line;

@@ -5,7 +5,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "tools/init/export/week_rows.h"
-#include "tools/scenario/saved_week.h"
+#include "tools/scenario/service/saved_week.h"
 
 #define NEGLIGIBLE 0.000005 /* a share that is written as 0% */
 

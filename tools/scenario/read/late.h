@@ -1,0 +1,43 @@
+/*
+ * tools/scenario/read/late.h — what makes a release longer than its schedule: pods that start slowly,
+ * and metric sources whose data arrive late. The files show both, but `prove`, `explain` and
+ * `sweep` model neither.
+ */
+#ifndef COALMINE_SCENARIO_LATE_H
+#define COALMINE_SCENARIO_LATE_H
+
+#include "adapters/base/strbuf.h"
+#include "adapters/manifest/lookup.h"
+#include "engine/units.h"
+#include "sim/prove/shares.h"
+
+#define LATE_START_MS (2 * SECOND_MS) /* what a pod is assumed to need beside its probes' delay */
+
+struct late_pods {
+    ms_t probes_ms, min_ready_ms; /* the probes' delay, and minReadySeconds */
+    /*
+     * The most that they add to a healthy release, at any number of pods. It is 0 if the canary
+     * starts within an interval and the promotion takes less than another one.
+     */
+    ms_t extra_ms;
+    int32_t count; /* the largest number of pods, up to which extra_ms holds */
+};
+struct late_pods late_pods_of(const struct manifests *files, const struct document *canary,
+                              const struct spec *spec);
+/* Check whether a pod's start can reach the progress deadline of the Canary or its Deployment. */
+bool late_pods_miss_deadline(const struct manifests *files, const struct document *canary,
+                             const struct spec *spec, struct late_pods pods);
+/* Name what makes the pods slow, such as "the probes' delay". */
+const char *late_pods_cause(struct late_pods pods);
+/*
+ * Append one line that says what the printed times leave out, if the pods are slow. With
+ * `has_min_ready`, the times include minReadySeconds as a forecast does.
+ */
+void late_pods_write(struct strbuf *out, struct late_pods pods, const struct spec *spec,
+                     bool has_min_ready);
+
+/* Compute how much longer a healthy release takes because its checks wait for late data. */
+ms_t late_data_ms(const struct manifests *files, const struct document *canary,
+                  const struct spec *spec);
+
+#endif
