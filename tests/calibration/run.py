@@ -1,0 +1,234 @@
+#!/usr/bin/env python3
+"""Compare the forecasts of `coalmine sweep` with the real operator and a real Prometheus.
+
+    make calibration [SETUPS="NAME..."] [COPIES=40] [MINUTES=20] [KEEP=FOLDER]
+
+Each setup of setups.py has COPIES equal services in a simulated cluster. A round deploys a new version to all of them,
+and waits for their verdicts. A round with a late tick or a failed query is discarded as a whole, because dropping single
+releases would favour the short ones. docs/design/calibration.md has the method and the results.
+
+All servers listen on 127.0.0.1. The binary is in $BUILD. KEEP names a new folder for the logs and the flight record.
+Exit: 0 every setup has a round, 1 one has none, 2 wrong usage, 77 skipped.
+"""
+import asyncio
+import contextlib
+import datetime
+import http.client
+import json
+import math
+import os
+import shutil
+import signal
+import socket
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import time
+from dataclasses import dataclass
+from typing import Any, Optional
+
+sys.dont_write_bytecode = True
+from services import Services
+from setups import INTERVAL_S, SCRAPE_S, SETUPS, STEPS, Object, Setup, image, istio_crd, service_objects, shared_objects
+
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+COALMINE = os.path.abspath(os.environ.get("BUILD", ROOT + "/build")) + "/coalmine"
+LATE_S = 3  # a tick that is further from its interval is late
+REPORT_S = 20  # kept free at the end, to stop the servers and print
+
+
+@dataclass
+class Round:
+    setup: Setup
+    began: float
+    ended: float = math.inf
+    rolled_back: int = 0
+    fault: str = "not finished in time"  # why it is discarded, or empty
+
+
+def free_ports(count: int) -> list[int]:
+    with contextlib.ExitStack() as stack:
+        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
+
+
+def write_objects(path: str, objects: list[Object]) -> None:
+    with open(path, "w") as file:
+        file.write("\n---\n".join(map(json.dumps, objects)))
+
+
+def forecast(setup: Setup, folder: str, prometheus: str) -> float:
+    """Return the percentage of releases that `sweep` expects to be rolled back."""
+    path = f"{folder}/{setup.name}.yaml"
+    write_objects(path, shared_objects(setup, prometheus) + service_objects(setup, "s0"))
+    options = ["--scrape-interval", "0"] if setup.begins_at_zero else []
+    sweep = subprocess.run([COALMINE, "sweep", path, "--rps", str(setup.rps), "--errors", str(setup.errors), "-o", "json", *options],
+                           stdout=subprocess.PIPE, check=True)
+    return 100 * json.loads(sweep.stdout)["cells"][0]["rollback"]["p"]
+
+
+def request(port: int, method: str, path: str, body: Any, content_type: str = "application/json") -> None:
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
+        connection.request(method, path, json.dumps(body), {"Content-Type": content_type})
+        answer = connection.getresponse()
+        if answer.status >= 300:
+            raise OSError(f"{method} {path}: {answer.read().decode()}")
+
+
+async def wait_for_port(port: int) -> None:
+    for _ in range(100):
+        with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
+            return
+        await asyncio.sleep(0.2)
+    raise OSError(f"nothing listens on port {port}")
+
+
+async def release_in_rounds(setup: Setup, services: Services, api_port: int, end: float, rounds: list[Round]) -> None:
+    """Install the services of a setup, and add rounds while a long one would still end in time."""
+    own = services.of(setup)
+    gap_s = INTERVAL_S / len(own)  # spreads the ticks over the interval
+    for service in own:
+        for kind, body in zip(("deployments", "canaries"), service_objects(setup, service.name)):
+            await asyncio.to_thread(request, api_port, "POST", f"/apis/{body['apiVersion']}/namespaces/{setup.name}/{kind}", body)
+        await asyncio.sleep(gap_s)
+    while any(service.phase != "Initialized" for service in own):
+        await asyncio.sleep(1)
+
+    version = 0
+    while time.time() + INTERVAL_S * (STEPS + setup.threshold + 6) < end:
+        version += 1
+        current = Round(setup, time.time())
+        rounds.append(current)
+        for service in own:
+            patch = [{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": image(version)}]
+            await asyncio.to_thread(request, api_port, "PATCH", f"/apis/apps/v1/namespaces/{setup.name}/deployments/{service.name}",
+                                    patch, "application/json-patch+json")
+            await asyncio.sleep(gap_s)
+        while any(len(service.verdicts) < version for service in own):
+            await asyncio.sleep(1)
+        current.ended, current.fault = time.time(), ""
+        current.rolled_back = sum(service.verdicts[version - 1] == "Failed" for service in own)
+
+
+async def release_all(setups: list[Setup], copies: int, folder: str, ports: list[int], end: float) -> list[Round]:
+    """Run the cluster, Prometheus, the operator and the services until `end` at the latest."""
+    api_port, prometheus_port, pods_port, operator_port = ports
+    prometheus = f"http://127.0.0.1:{prometheus_port}"
+    write_objects(f"{folder}/start.yaml", [istio_crd("VirtualService"), istio_crd("DestinationRule")] +
+                  [shared for setup in setups for shared in shared_objects(setup, prometheus)])
+    os.mkdir(f"{folder}/targets")
+    write_objects(f"{folder}/prometheus.yml", [{
+        "global": {"scrape_interval": f"{SCRAPE_S}s"},
+        "scrape_configs": [{"job_name": setup.name, "file_sd_configs": [{"files": [f"targets/{setup.name}.json"]}]} for setup in setups]}])
+
+    with contextlib.ExitStack() as stack:
+        async def start(name: str, port: int, *command: str) -> None:
+            log = stack.enter_context(open(f"{folder}/{name}.log", "w"))
+            stack.callback(stack.enter_context(subprocess.Popen(command, stdout=log, stderr=log)).terminate)
+            await wait_for_port(port)
+
+        await start("cluster", api_port, COALMINE, "cluster", "--address", "127.0.0.1", "--port", str(api_port),
+                    "--apply", ROOT + "/crds", "--apply", f"{folder}/start.yaml", "--write-kubeconfig", f"{folder}/kubeconfig")
+        await start("prometheus", prometheus_port, "prometheus", "--config.file", f"{folder}/prometheus.yml",
+                    "--storage.tsdb.path", f"{folder}/tsdb", "--web.listen-address", f"127.0.0.1:{prometheus_port}")
+        await start("operator", operator_port, COALMINE, "operator", "--kubeconfig", f"{folder}/kubeconfig",
+                    "--metrics-server", prometheus, "--address", "127.0.0.1", "--port", str(operator_port),
+                    "--record", f"{folder}/flight.db", "--record-size", "1024", "--kubeconfig-qps", "1000", "--kubeconfig-burst", "2000")
+
+        services, rounds = Services(setups, copies), []
+        server = await asyncio.start_server(services.answer_scrapes, "127.0.0.1", pods_port, backlog=4096)
+        stack.callback(server.close)
+        world = asyncio.gather(services.follow(api_port), services.publish_targets(f"{folder}/targets", pods_port))
+        releases = asyncio.gather(*(release_in_rounds(setup, services, api_port, end, rounds) for setup in setups))
+        done, pending = await asyncio.wait([world, releases], timeout=end - time.time(), return_when=asyncio.FIRST_COMPLETED)
+        for task in pending:
+            task.cancel()
+        await asyncio.gather(*pending, return_exceptions=True)
+        for task in done:
+            task.result()
+        return rounds
+
+
+def faults(folder: str) -> list[tuple[str, float, str]]:
+    """Return the namespace, the time and the kind of each late tick of an analysis, and of each error in the operator's log."""
+    found, last_ms = [], {}
+    with contextlib.closing(sqlite3.connect(f"{folder}/flight.db")) as record:
+        for namespace, name, at_ms in record.execute(
+                "SELECT namespace, name, at_ms FROM ticks WHERE kind = 'analysis' AND phase = 'Progressing' ORDER BY at_ms"):
+            off_s = (at_ms - last_ms.get((namespace, name), at_ms)) / 1000 % INTERVAL_S
+            last_ms[namespace, name] = at_ms
+            if LATE_S < off_s < INTERVAL_S - LATE_S:
+                found.append((namespace, at_ms / 1000, "late ticks"))
+    with open(f"{folder}/operator.log") as log:
+        for entry in (json.loads(line) for line in log if '"level":"error"' in line and '"canary":' in line):
+            at = datetime.datetime.fromisoformat(entry["ts"].replace("Z", "+00:00")).timestamp()
+            found.append((entry["canary"].split(".")[1], at, "errors of the operator"))
+    return found
+
+
+def wilson(successes: int, count: int) -> tuple[float, float]:
+    """Return Wilson's 95% interval, in percent."""
+    z = 1.96
+    middle = (successes + z * z / 2) / (count + z * z)
+    half = z * math.sqrt(successes * (count - successes) / count + z * z / 4) / (count + z * z)
+    return 100 * max(0, middle - half), 100 * min(1, middle + half)
+
+
+def report(forecasts: dict[Setup, float], rounds: list[Round], copies: int) -> int:
+    """Print each forecast beside what was seen, and return the exit code."""
+    print("| Setup | req/s | Errors | Releases | Forecast | Rolled back (95% interval) |")
+    print("| --- | ---: | ---: | ---: | ---: | --- |")
+    unseen = []
+    for setup, percent in forecasts.items():
+        kept = [r for r in rounds if r.setup == setup and not r.fault]
+        count, rolled_back = copies * len(kept), sum(r.rolled_back for r in kept)
+        if kept:
+            low, high = wilson(rolled_back, count)
+            seen = f"{100 * rolled_back / count:.0f}% ({low:.0f} to {high:.0f})" + ("" if low <= percent <= high else ", **a miss**")
+        else:
+            seen = "unknown"
+            unseen.append(setup.name)
+        print(f"| {setup.what} | {setup.rps:g} | {100 * setup.errors:g}% | {count} | {percent:.0f}% | {seen} |")
+    discarded = [r for r in rounds if r.fault]
+    print(f"\n{len(discarded)} of {len(rounds)} rounds were discarded.")
+    for r in discarded:
+        print(f"  {r.setup.name}: {r.fault}")
+    if unseen:
+        print(f"error: no round remains for {', '.join(unseen)}; use an idle machine, fewer COPIES or more MINUTES", file=sys.stderr)
+    return 1 if unseen else 0
+
+
+def number(name: str, default: int) -> Optional[int]:
+    """Return the positive whole number in an environment variable, or None if it holds something else."""
+    text = os.environ.get(name) or str(default)
+    return int(text) if text.isdecimal() and int(text) > 0 else None
+
+
+def main() -> int:
+    known = {setup.name: setup for setup in SETUPS}
+    names = os.environ.get("SETUPS", "").split() or list(known)
+    copies, minutes, keep = number("COPIES", 40), number("MINUTES", 20), os.environ.get("KEEP")
+    if not copies or not minutes or not set(names) <= set(known) or (keep and os.path.exists(keep)):
+        print(f"error: expected whole numbers in COPIES and MINUTES, a new folder in KEEP, and SETUPS among: {' '.join(known)}",
+              file=sys.stderr)
+        return 2
+    if not shutil.which("prometheus"):
+        print("skipped: no prometheus")
+        return 77
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # stops the servers too
+    end = time.time() + 60 * minutes - REPORT_S
+    with tempfile.TemporaryDirectory() as temporary:
+        folder, ports = os.path.abspath(keep or temporary), free_ports(4)
+        os.makedirs(folder, exist_ok=True)
+        forecasts = {known[name]: forecast(known[name], folder, f"http://127.0.0.1:{ports[1]}") for name in names}
+        print(f"releasing {copies * len(forecasts)} services for at most {minutes} minutes", file=sys.stderr)
+        rounds = asyncio.run(release_all(list(forecasts), copies, folder, ports, end))
+        for namespace, at, fault in faults(folder):
+            for r in rounds:
+                if r.setup.name == namespace and r.began <= at <= r.ended:
+                    r.fault = fault
+        return report(forecasts, rounds, copies)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
