@@ -4,11 +4,11 @@
     make calibration [SETUPS="NAME..."] [COPIES=40] [MINUTES=20] [KEEP=FOLDER]
 
 Each setup of setups.py has COPIES equal services in a simulated cluster. A round deploys a new version to all of them,
-and waits for their verdicts. A round with a late tick or a failed query is discarded as a whole, because dropping single
-releases would favour the short ones. docs/design/calibration.md has the method and the results.
+and waits for their verdicts. A round with a late tick or an error of the operator is discarded as a whole, because dropping
+single releases would favour the short ones. docs/design/calibration.md has the method and the results.
 
 All servers listen on 127.0.0.1. The binary is in $BUILD. KEEP names a new folder for the logs and the flight record.
-Exit: 0 every setup has a round, 1 one has none, 2 wrong usage, 77 skipped.
+Exit: 0 every setup has a round, 1 one has none or the run was interrupted, 2 wrong usage, 77 skipped.
 """
 import asyncio
 import contextlib
@@ -111,7 +111,11 @@ async def release_in_rounds(setup: Setup, services: Services, api_port: int, end
 
 
 async def release_all(setups: list[Setup], copies: int, folder: str, ports: list[int], end: float) -> list[Round]:
-    """Run the cluster, Prometheus, the operator and the services until `end` at the latest."""
+    """Run the cluster, Prometheus, the operator and the services until `end` at the latest. A signal stops them and cancels the call."""
+    this_task = asyncio.current_task()
+    assert this_task
+    for ending in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        asyncio.get_running_loop().add_signal_handler(ending, this_task.cancel)
     api_port, prometheus_port, pods_port, operator_port = ports
     prometheus = f"http://127.0.0.1:{prometheus_port}"
     write_objects(f"{folder}/start.yaml", [istio_crd("VirtualService"), istio_crd("DestinationRule")] +
@@ -140,10 +144,12 @@ async def release_all(setups: list[Setup], copies: int, folder: str, ports: list
         stack.callback(server.close)
         world = asyncio.gather(services.follow(api_port), services.publish_targets(f"{folder}/targets", pods_port))
         releases = asyncio.gather(*(release_in_rounds(setup, services, api_port, end, rounds) for setup in setups))
-        done, pending = await asyncio.wait([world, releases], timeout=end - time.time(), return_when=asyncio.FIRST_COMPLETED)
-        for task in pending:
-            task.cancel()
-        await asyncio.gather(*pending, return_exceptions=True)
+        try:
+            done, _ = await asyncio.wait([world, releases], timeout=end - time.time(), return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            world.cancel()
+            releases.cancel()
+            await asyncio.gather(world, releases, return_exceptions=True)
         for task in done:
             task.result()
         return rounds
@@ -215,14 +221,17 @@ def main() -> int:
     if not shutil.which("prometheus"):
         print("skipped: no prometheus")
         return 77
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # stops the servers too
     end = time.time() + 60 * minutes - REPORT_S
     with tempfile.TemporaryDirectory() as temporary:
         folder, ports = os.path.abspath(keep or temporary), free_ports(4)
         os.makedirs(folder, exist_ok=True)
         forecasts = {known[name]: forecast(known[name], folder, f"http://127.0.0.1:{ports[1]}") for name in names}
         print(f"releasing {copies * len(forecasts)} services for at most {minutes} minutes", file=sys.stderr)
-        rounds = asyncio.run(release_all(list(forecasts), copies, folder, ports, end))
+        try:
+            rounds = asyncio.run(release_all(list(forecasts), copies, folder, ports, end))
+        except asyncio.CancelledError:
+            print("interrupted; the servers are stopped", file=sys.stderr)
+            return 1
         for namespace, at, fault in faults(folder):
             for r in rounds:
                 if r.setup.name == namespace and r.began <= at <= r.ended:
