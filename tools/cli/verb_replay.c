@@ -267,8 +267,8 @@ static int verify_seals(struct job *j, sqlite3 *db)
         return r.broken ? EXIT_NO : EXIT_YES;
     }
     if (r.unsealed)
-        printf("%llu ticks have no seals: an earlier release recorded them, so they cannot be "
-               "verified\n",
+        printf("%llu ticks have no seals: an earlier version of Coalmine recorded them, so they "
+               "cannot be verified\n",
                (unsigned long long)r.unsealed);
     if (r.broken)
         printf("✗ %llu place%s not as written\n", (unsigned long long)r.broken,
