@@ -6,6 +6,7 @@
 #   flight-gather-silent.db        the life metrics/kept-connections-after-a-few-requests.yaml
 #   flight-gather-too-few.db       the life drawn/secret-rotated-at-the-end-of-max-wait.yaml
 #   flight-gather-few-errors.db, -slow-promotion.db, -early-tick.db   the seeds 72, 59 and 39 of `swarm --troubles first-canary`
+#   flight-failed-save.db, flight-growing-primary.db   the seeds 115 and 251 of `swarm`
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 
@@ -55,6 +56,11 @@ test_a_check_with_too_few_errors_for_a_disaster_stays_one_failed_check() {
 test_a_promotion_waits_as_long_as_it_did_for_the_primary() {
     becomes_test flight-gather-slow-promotion test/podinfo promoted
     becomes_test flight-gather-early-tick test/podinfo promoted
+}
+
+test_a_tick_that_went_on_without_all_pods_of_the_primary_is_no_wait() {
+    becomes_test flight-failed-save test/podinfo promoted --at 2026-01-01T00:00:45Z
+    becomes_test flight-growing-primary test/podinfo promoted --at 2026-01-01T00:00:41Z
 }
 
 run_cases
