@@ -17,6 +17,13 @@ struct rollback {
     const struct row *hook; /* the call of a rollback webhook, if that is the reason */
 };
 
+/* A quick test for loops over all rows: rollback_at() is false for every row that fails it. */
+static inline bool may_end_in_rollback(const struct row *row)
+{
+    return row->kind == ROW_ROLLOUT_END ||
+           (row->kind == ROW_EVENT && row->u.note.id == EVENT_RB_MANUAL);
+}
+
 /* Find the rows that explain a rollback. Returns false unless row `index` ends a failed release. */
 bool rollback_at(const struct record *record, size_t index, struct rollback *ret_rollback);
 /*
