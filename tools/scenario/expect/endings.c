@@ -108,9 +108,11 @@ bool rollback_at(const struct record *record, size_t index, struct rollback *ret
 {
     const struct row *end = &record->rows[index];
 
-    if (is_event(end, EVENT_RB_MANUAL))
+    if (!may_end_in_rollback(end))
+        return false;
+    if (end->kind == ROW_EVENT)
         return rollback_before_start(record, index, ret_rollback);
-    if (end->kind != ROW_ROLLOUT_END || end->u.rollout_end.result != ROLLOUT_FAILED)
+    if (end->u.rollout_end.result != ROLLOUT_FAILED)
         return false;
     *ret_rollback = (struct rollback){0};
     for (size_t i = index; i-- > 0;) {
@@ -133,8 +135,7 @@ bool rollback_latest(const struct record *record, uint16_t canary, ms_t until_ms
         const struct row *row = &record->rows[i];
 
         if (row->canary == canary && row->at_ms - record->info.epoch_ms <= until_ms &&
-            (row->kind == ROW_ROLLOUT || row->kind == ROW_ROLLOUT_END ||
-             is_event(row, EVENT_RB_MANUAL)))
+            (row->kind == ROW_ROLLOUT || may_end_in_rollback(row)))
             return rollback_at(record, i, ret_rollback);
     }
     return false;
@@ -275,7 +276,7 @@ void endings_say(struct strbuf *out, const struct scenario_run *run, const struc
         const struct row *row = &record->rows[i];
         struct rollback rollback;
 
-        if (row->kind != ROW_ROLLOUT_END && row->kind != ROW_EVENT)
+        if (!may_end_in_rollback(row))
             continue;
         if (rollback_at(record, i, &rollback)) {
             if (begin_phrase(&p, &p.rollbacks, row->canary))

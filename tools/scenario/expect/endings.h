@@ -17,7 +17,7 @@ struct rollback {
     const struct row *hook; /* the call of a rollback webhook, if that is the reason */
 };
 
-/* A quick test for loops over all rows: rollback_at() is false for every row that fails it. */
+/* Check whether a row can end a failed release. It is inline, because loops ask it of each row. */
 static inline bool may_end_in_rollback(const struct row *row)
 {
     return row->kind == ROW_ROLLOUT_END ||
