@@ -1,5 +1,4 @@
-/* Fit the model to the way in which a history has counted first errors, so that it loses them once.
- */
+/* Fit the model to how a history has counted first errors, so that it loses them only once. */
 #include "tools/audit/history/past_parts.h"
 
 #define FIRST_ERRORS "the first error of each new series"
@@ -9,8 +8,7 @@ void past_use_first_errors(struct whatif_setup *s, const struct history_counting
 {
     uint32_t *series_per_pod = &s->plan.model.series_per_pod;
 
-    /* An incident's errors all come from the history, and a rate has lost the first ones already.
-     */
+    /* An incident's errors all come from the history, whose rate has lost the first ones. */
     if (is_incident && counted->samples != FIRST_SAMPLES_ADDED)
         *series_per_pod = 0;
     else if (counted->knows_series)

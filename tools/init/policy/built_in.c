@@ -46,8 +46,7 @@ static bool is_ambient(const struct node *metadata)
     return node_is(node_at(metadata, "labels", "istio.io/dataplane-mode", NULL), "ambient");
 }
 
-/* May a waypoint report the requests? The built-in queries read it, and the series `istio` do not.
- */
+/* Check whether a waypoint may report the requests. The series `istio` would miss those. */
 static bool may_have_waypoint(const struct app *app)
 {
     const struct object *ns = app_object(app, "", "Namespace", NULL, app->ns);
