@@ -115,7 +115,8 @@ async def release_all(setups: list[Setup], copies: int, folder: str, ports: list
     this_task = asyncio.current_task()
     assert this_task
     for ending in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
-        asyncio.get_running_loop().add_signal_handler(ending, this_task.cancel)
+        if signal.getsignal(ending) != signal.SIG_IGN:  # nohup ignores a hangup
+            asyncio.get_running_loop().add_signal_handler(ending, this_task.cancel)
     api_port, prometheus_port, pods_port, operator_port = ports
     prometheus = f"http://127.0.0.1:{prometheus_port}"
     write_objects(f"{folder}/start.yaml", [istio_crd("VirtualService"), istio_crd("DestinationRule")] +
