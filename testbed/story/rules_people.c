@@ -210,8 +210,10 @@ void rules_hook(struct stage *s, struct watched *w, const char *url, bool says_y
             group_pre_rollout(s, w, says_yes);
         if (strcmp(type, "post-rollout") == 0)
             w->written.told_ms = stage_now(s);
-        if (says_yes && strcmp(type, "rollback") == 0)
+        if (says_yes && strcmp(type, "rollback") == 0) {
             w->hook_rolls_back = true;
+            w->hook_said_ms = stage_now(s);
+        }
         if (says_yes && strcmp(type, "confirm-promotion") == 0)
             w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].confirmed = true;
     }

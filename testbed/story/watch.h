@@ -259,6 +259,7 @@ struct watched {
     char started[24]; /* the version that the status names */
     ms_t started_ms;  /* since then */
     bool hook_rolls_back; /* since then, a rollback webhook has answered a call with yes */
+    ms_t hook_said_ms;    /* when it last did */
     char aborted[24]; /* the version that ended so; nobody has wanted it since */
     unsigned failed;  /* checks of the release under way that may have failed */
     ms_t failed_ms;   /* when the last of them was */

@@ -480,6 +480,15 @@ START_TEST(a_gateway_that_accepts_the_route_excuses_no_rollback)
 }
 END_TEST
 
+START_TEST(a_restart_before_a_webhooks_yes_excuses_no_rollback)
+{
+    struct story_result r = play(GIVEN_UP(ACCEPTED("2m", "True") "- {at: 11m, restart: true}\n"));
+
+    ck_assert_str_eq(r.wrongs[0].text,
+                     "judged or ended: podinfo: a version is given up before its deadline");
+}
+END_TEST
+
 /* What does not matter is left out, and what is left still breaks the rule. */
 START_TEST(a_life_that_goes_wrong_is_made_small)
 {
@@ -523,6 +532,7 @@ static const struct test tests[] = {
     TEST(no_rule_is_broken_with_the_canary_of_init),
     TEST_EACH(the_seeds_draw_each_kind_of_day, ways),
     TEST_EACH(a_gateway_that_accepts_the_route_excuses_no_rollback, early_rollbacks),
+    TEST(a_restart_before_a_webhooks_yes_excuses_no_rollback),
     GROUP("drawing", .setup_all = setup, .teardown_all = teardown, .timeout_s = 600),
     TEST(no_drawn_life_contradicts_itself),
     TEST(a_life_that_goes_wrong_is_made_small),
