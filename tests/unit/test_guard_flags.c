@@ -529,6 +529,70 @@ START_TEST(a_request_that_never_ends_is_closed_after_15_seconds)
 }
 END_TEST
 
+START_TEST(the_metrics_port_keeps_little_of_a_stranger)
+{
+    const char *url;
+    int idle[512];
+
+    start_cluster(live.mock, "");
+    url = TEXT("%s/healthz", live_start_operator(""));
+    ck_assert_int_eq(live_ask("POST", url, "Connection: close", TEXT("%1024s", "")), 200);
+    ck_assert_int_eq(live_ask("POST", url, "Connection: close", TEXT("%1025s", "")), 413);
+    for (int i = 0; i < COUNT(idle); i++)
+        idle[i] = live_send(url, "GET /");
+    ck_assert_int_eq(live_ask("GET", url, "", NULL), 200);
+    ck_assert(is_closed(idle[0]) && !is_closed(idle[COUNT(idle) - 1]));
+    for (int i = 0; i < COUNT(idle); i++)
+        close(idle[i]);
+}
+END_TEST
+
+/* Send 3 MiB of a response that never ends, or a whole one of that size for the path /whole. */
+static void answer_at_length(void *ctx, struct server_call *call)
+{
+    static char text[3 << 20] = "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\","
+                                "\"result\":[{\"metric\":{},\"value\":[1,\"1\"]}]}}";
+
+    (void)ctx;
+    for (size_t i = strnlen(text, sizeof text); i < sizeof text; i++)
+        text[i] = ' ';
+    if (strstr(call_path(call), "/whole")) {
+        call_answer(call, 200, "application/json", text, sizeof text);
+        return;
+    }
+    call_stream_begin(call, 200, "application/json", NULL, NULL);
+    call_stream_write(call, text, sizeof text);
+}
+
+START_TEST(large_responses_share_the_room_of_their_namespace)
+{
+    const struct server_options listen = {.address = "127.0.0.1", .handler = answer_at_length};
+    const char *yaml = "";
+    struct server *server;
+
+    ck_assert_int_eq(server_start_thread(&listen, &server), 0);
+    for (int i = 0; i < 4; i++) {
+        const char *ns = i < 3 ? "a" : "b", *application;
+
+        application = live_application(
+            ns, TEXT("web%d", i), "", "metrics: [{name: m, templateRef: {name: m}, threshold: 1}]");
+        if (i == 1 || i == 2) {
+            yaml = TEXT("%s%s", yaml, strchr(application, '\n')); /* without the namespace */
+            continue;
+        }
+        yaml = TEXT("%s%s--- {apiVersion: flagger.app/v1beta1, kind: MetricTemplate,\n"
+                    " metadata: {name: m, namespace: %s}, spec: {query: up,\n"
+                    " provider: {type: prometheus, address: 'http://127.0.0.1:%u/%s'}}}\n",
+                    yaml, application, ns, server_port(server), i < 3 ? "endless" : "whole");
+    }
+    live_start_cluster(yaml);
+    live_start_operator("");
+    WAIT_UNTIL(logged("too many large responses at one time") && logged(AVAILABLE));
+    ck_assert_str_eq(live_shell("grep 'too many large' log | grep -c web3; true"), "0\n");
+    server_stop(server);
+}
+END_TEST
+
 START_TEST(the_operator_raises_its_limit_of_file_descriptors)
 {
     struct rlimit before;
@@ -653,6 +717,8 @@ static const struct test tests[] = {
     TEST(releases_beyond_the_limits_wait),
     TEST_EACH(the_flight_record_drops_its_oldest_ticks, records),
     TEST(a_request_that_never_ends_is_closed_after_15_seconds),
+    TEST(the_metrics_port_keeps_little_of_a_stranger),
+    TEST(large_responses_share_the_room_of_their_namespace),
     TEST(the_operator_raises_its_limit_of_file_descriptors),
     PROCESSES("loop"),
     TEST(an_idle_operator_sleeps),

@@ -5,6 +5,7 @@
 #include <microhttpd.h>
 #include <signal.h>
 #include <stdarg.h>
+#include <sys/ioctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -189,6 +190,34 @@ START_TEST(a_crowded_server_closes_its_oldest_unfinished_request)
 }
 END_TEST
 
+/* Begin a request whose body lacks its last two bytes. Returns when the server has read the rest.
+ */
+static int begin_body(size_t len)
+{
+    const int fd = live_send(
+        url, TEXT("POST / HTTP/1.0\r\nContent-Length: %zu\r\n\r\n%*s", len + 2, (int)len, ""));
+    int unsent;
+
+    WAIT_UNTIL(ioctl(fd, TIOCOUTQ, &unsent) == 0 && unsent == 0);
+    for (size_t read = 0; read <= len; read += 1 << 13) /* each turn of the server reads a piece */
+        ck_assert(finish_request(begin_request()));
+    return fd;
+}
+
+START_TEST(unfinished_bodies_share_16_mib)
+{
+    struct server *server = start_server(0);
+    const size_t sizes[] = {3 << 20, (4 << 20) - 2, 3 << 20, 3 << 20, 3 << 20, (size_t)_i};
+    int slow[COUNT(sizes)]; /* the end of the first brings the sum to 16 MiB, or one byte more */
+
+    for (int i = 0; i < COUNT(sizes); i++)
+        slow[i] = begin_body(sizes[i]);
+    for (int i = 0; i < COUNT(sizes); i++) /* only the largest is closed */
+        ck_assert_int_eq(finish_request(slow[i]), i != 1 || _i == 0);
+    server_stop(server);
+}
+END_TEST
+
 /* ---- the load tester, with the defaults of its command ---- */
 
 static void run_load_tester(void (*visit)(struct loadtester *tester))
@@ -338,6 +367,7 @@ static const struct test tests[] = {
     GROUP("servers", .setup = setup, .teardown = live_teardown),
     TEST_EACH(a_server_takes_half_the_descriptors_up_to_8192, shares),
     TEST_TIMES(a_crowded_server_closes_its_oldest_unfinished_request, 2),
+    TEST_TIMES(unfinished_bodies_share_16_mib, 2),
     TEST(a_request_to_the_load_tester_may_take_60_seconds),
     TEST(the_load_tester_runs_1024_tasks_and_queues_100000),
     TEST(a_task_may_run_for_an_hour),

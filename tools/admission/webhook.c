@@ -86,6 +86,7 @@ int webhook_start(struct webhook *w, const struct admission_options *options,
     listen.handler = handle;
     listen.ctx = w;
     listen.body_max = BODY_MAX;
+    listen.connections_max = SERVER_FEW_CONNECTIONS;
     return server_start_thread(&listen, &w->server);
 }
 
