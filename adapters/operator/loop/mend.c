@@ -117,8 +117,7 @@ static void look_at_service(struct op_tick *t, int64_t delay_ms)
     struct mending *m = &t->job->loop->mend;
     cJSON *apex, *primary;
 
-    if (!canary_is_installed(t->canary) || t->spec->suspend ||
-        !deviates(&t->op->o, USERS_FOLLOW_PODS))
+    if (!canary_is_installed(t->canary) || !deviates(&t->op->o, USERS_FOLLOW_PODS))
         return;
     apex = service_get(t, "");
     primary = service_get(t, "-primary");
