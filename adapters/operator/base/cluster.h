@@ -37,6 +37,7 @@ struct feed {
     uint32_t refusals; /* in a row, of an optional kind that does not yet count as absent */
     uint32_t list; /* ConfigMaps and Secrets: the number of its last list */
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
+    int64_t caught_up_ms; /* when it has delivered what it missed in a failure */
     struct cond changed;
     uint64_t task;
     struct neighbours *neighbours; /* see neighbours.c; NULL = nobody has searched yet */
@@ -95,6 +96,8 @@ struct feed *feed_start(struct controller *o, const struct resource *r, bool met
                         feed_on_change *on_change);
 /* Wait until the first list of this kind is complete. False if the list is unavailable for now. */
 bool feed_is_usable(struct feed *f);
+/* May the changes that arrive now be old, because the watch is failing or has just recovered? */
+bool feed_may_lag(const struct feed *f);
 /*
  * feed_object() hashes an object's kind, namespace and name. feed_place() returns the slot in which
  * the object's changes are counted.
