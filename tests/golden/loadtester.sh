@@ -62,6 +62,13 @@ expect 'and passes' 200 Approved /gate/check "{$asks,\"phase\":\"Progressing\"}"
 expect 'but not the start of the next release' 403 Forbidden /gate/check "{$asks,\"phase\":\"Succeeded\"}"
 expect 'the next start is approved' 202 '' /gate/open "{$once,\"onlyAt\":\"start\"}"
 expect 'the state tells the part' 200 '{"open":true,"onlyFor":"5d9f","onlyAt":"start"}' /gate/state "$who"
+expect 'the approval of the promotion stays' 200 Approved /gate/check "{$asks,\"phase\":\"Progressing\"}"
+state_at() { echo "{\"name\":\"podinfo\",\"namespace\":\"test\",\"onlyAt\":\"$1\"}"; }
+expect 'and the state of its part tells it' 200 '{"open":true,"onlyFor":"5d9f","onlyAt":"analysis"}' /gate/state "$(state_at analysis)"
+expect 'closing takes both back' 202 '' /gate/close "$who"
+expect 'so none is left' 200 '{"open":false}' /gate/state "$who"
+expect 'the next start alone is approved' 202 '' /gate/open "{$once,\"onlyAt\":\"start\"}"
+expect 'the other part is closed' 200 '{"open":false}' /gate/state "$(state_at analysis)"
 expect 'the release under way is not promoted by that' 403 Forbidden /gate/check "{$asks,\"phase\":\"Progressing\"}"
 expect 'and the next one starts' 200 Approved /gate/check "{$asks,\"phase\":\"Waiting\"}"
 at_start() { echo "{$asks,\"phase\":\"Waiting\",\"revision\":\"$1\"}"; }
