@@ -104,7 +104,7 @@ knows_gates() { ask rollouts/shop/web | jq -e '.actions | map(select(.gate)) | s
 gates_have() { until_true knows_gates && jq -c "$1" "$dir/states"; } # FILTER
 gate_state() { gates_have 'map(select(.gate == "release") | [.action, .state])'; }
 is 'a closed gate says so' '[["open","closed"]]' "$(gate_state)"
-is 'a gate is opened for one release' '"done; the release goes on with its next check"' \
+is 'a gate is opened for one release' '"done; the gate is open for the next release"' \
     "$(ask rollouts/shop/web/open '{"gate": "release", "reason": "this one", "once": true}' | jq .said)"
 is 'and says that' '[["close","open for the next release"]]' "$(gate_state)"
 is 'a later gate would not know that release' '["closed",null]' "$(gates_have '.[] | select(.gate == "finish") | [.state, .once]')"
@@ -113,7 +113,7 @@ is 'so it is not opened for it' '"this gate can be opened for one release only a
 is 'another release does not pass it' 403 "$(curl -s -o /dev/null -w '%{http_code}' -d '{"name": "web", "namespace": "shop", "checksum": "1"}' "http://127.0.0.1:$gates/gate/check")"
 open_gates() { ask rollouts | jq -c '.rollouts[0].openGates'; }
 is 'the table does not call it left open' '[]' "$(open_gates)"
-is 'a gate of the load tester is opened' '"done; the release goes on with its next check"' \
+is 'a gate of the load tester is opened' '"done; the gate is open for every release"' \
     "$(ask rollouts/shop/web/open '{"gate": "release", "reason": "seen it work"}' | jq .said)"
 is 'it is open' 200 "$(curl -s -o /dev/null -w '%{http_code}' -d '{"name": "web", "namespace": "shop"}' "http://127.0.0.1:$gates/gate/check")"
 is 'and says for how long' '[["close","open"]]' "$(gate_state)"

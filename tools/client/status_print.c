@@ -102,7 +102,7 @@ static void add_row(struct strbuf *out, const cJSON *row, int name_columns, int 
                     size_t state_column, const struct client_status_form *form)
 {
     struct strbuf line = STRBUF_INIT, name = STRBUF_INIT, state = STRBUF_INIT;
-    int64_t failed = json_int(row, "failedChecks", 0);
+    int64_t failed = json_int(row, "checksAtRollback", json_int(row, "failedChecks", 0));
     char checks[48] = "-";
 
     strbuf_addf(&name, "%s/%s", json_text(row, "namespace"), json_text(row, "name"));

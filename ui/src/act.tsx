@@ -16,6 +16,8 @@ const verbs: Record<string, string> = {
   close: "Close gate",
 };
 const REASON_BYTES_MAX = 900; // as the server has it
+/** A confirmation stays long enough to be read. After that, the view itself says how the release stands. */
+const CONFIRMATION_MS = 20_000;
 const nameOf = (a: Action) => [verbs[a.action] ?? a.action, a.gate].filter(Boolean).join(" ");
 
 /** Except on a phone, a command keeps its place while it does not apply. Promote is far from Approve, in case the page shifts. */
@@ -28,21 +30,34 @@ const WhatIf = ({ rollout }: { rollout: Rollout }) => (
     <small>try other thresholds or steps in a simulation</small>
   </a>
 );
-export const ReadOnly = ({ rollout }: { rollout: Rollout }) => (
-  <section class="act" aria-label="What you can do">
-    <p class="soft">This dashboard is read-only.</p>
-    <WhatIf rollout={rollout} />
-  </section>
-);
+export function ReadOnly({ rollout }: { rollout: Rollout }) {
+  const wanted = useAddress().query.get("do");
+  return (
+    <section class="act" aria-label="What you can do">
+      <p class="soft">This dashboard is read-only.</p>
+      <WhatIf rollout={rollout} />
+      {wanted && (
+        <p role="status" class="said">
+          {verbs[wanted] ?? wanted}: not possible here. Use the CLI, or <code>coalmine ui</code> on your own machine.
+        </p>
+      )}
+    </section>
+  );
+}
 
 export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   const live = useLive();
   const dialog = useRef<HTMLDialogElement>(null);
   const status = useRef<HTMLParagraphElement>(null);
   const [chosen, choose] = useState<(Action & { version: string }) | null>(null);
-  const [said, say] = useState("");
+  const [message, setMessage] = useState<{ text: string; version: string; confirms: boolean } | null>(null);
+  const say = (text: string, confirms = false) => setMessage({ text, version: rollout.version, confirms });
+  // What was said about one release is not true of the next.
+  const said = message?.version === rollout.version ? message.text : "";
   const [refused, refuse] = useState("");
   const [busy, setBusy] = useState(false);
+  // A second Enter can come before `busy` is drawn.
+  const isSending = useRef(false);
   // The button that lets a waiting release go on, or ends a failing one, is highlighted.
   const helps = (a: Action) =>
     a.action === "resume" ||
@@ -55,6 +70,12 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
     // The release that was looked at: if it is another by the time of the click, the server refuses.
     choose({ ...action, version: rollout.version });
     refuse("");
+    setMessage(null);
+  };
+  // Each dialog gets a new form, so that it has no reason or choice of an earlier one.
+  const close = () => {
+    dialog.current?.close();
+    choose(null);
   };
   // Opened with its form in it, which then has the focus.
   useEffect(() => {
@@ -63,7 +84,10 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   // The button that was pressed goes with what it has done: who uses the keyboard goes on here.
   useEffect(() => {
     if (said) status.current!.focus();
-  }, [said]);
+    if (!message?.confirms) return;
+    const timer = setTimeout(() => setMessage(null), CONFIRMATION_MS);
+    return () => clearTimeout(timer);
+  }, [message]);
   // The rollout moves on while the reason is written, and so does what would be done.
   const present = chosen && rollout.actions.find((a) => a.action === chosen.action && a.gate === chosen.gate);
   // A link in a chat names what to do: it is asked for at once, and done only when somebody has given a reason.
@@ -80,25 +104,27 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   }, [wanted]);
 
   const check = ({ currentTarget: field }: Event & { currentTarget: HTMLTextAreaElement }) => {
-    const over = new TextEncoder().encode(field.value.trim()).length - REASON_BYTES_MAX;
-    field.setCustomValidity(over > 0 ? `Too long by ${over} bytes` : "");
+    const reason = field.value.trim();
+    const over = new TextEncoder().encode(reason).length - REASON_BYTES_MAX;
+    field.setCustomValidity(!reason ? "Give a reason" : over > 0 ? `Too long by ${over} bytes` : "");
   };
   const send = async (event: SubmitEvent) => {
     event.preventDefault();
-    const form = event.target as HTMLFormElement;
-    const fields = new FormData(form);
+    if (isSending.current) return;
+    isSending.current = true;
+    const fields = new FormData(event.target as HTMLFormElement);
     const reason = (fields.get("reason") as string).trim();
     const once = fields.get("for") === "once";
     setBusy(true);
     try {
       const { gate, version, action } = chosen!;
       const answer = await post<{ said: string }>(`${rolloutPath(rollout)}/${action}`, { reason, version, gate, once });
-      say(sentence(answer.said));
-      form.reset();
-      dialog.current!.close();
+      close();
+      say(sentence(answer.said), true);
     } catch (error) {
       refuse((error as Error).message);
     }
+    isSending.current = false;
     setBusy(false);
     done();
   };
@@ -141,9 +167,16 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
       <p role="status" class="said" ref={status} tabIndex={-1}>
         {said}
       </p>
-      <dialog ref={dialog} aria-labelledby="act-name">
+      <dialog
+        ref={dialog}
+        aria-labelledby="act-name"
+        onCancel={(event) => {
+          event.preventDefault();
+          if (!isSending.current) close(); // a request that was sent cannot be cancelled
+        }}
+      >
         {chosen && (
-          <form onSubmit={send}>
+          <form key={chosen} onSubmit={send}>
             <h2 id="act-name">
               {nameOf(chosen)}
               {chosen.gate ? " of " : chosen.action === "promote" ? ": " : " "}
@@ -162,8 +195,8 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
                 <legend class="unseen">For how long</legend>
                 {chosen.once && (
                   <label>
-                    <input type="radio" name="for" value="once" checked /> For {chosen.once === "next" ? "the next" : "this"}{" "}
-                    release
+                    <input type="radio" name="for" value="once" defaultChecked /> For{" "}
+                    {chosen.once === "next" ? "the next" : "this"} release
                   </label>
                 )}
                 <label>
@@ -193,7 +226,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
               </p>
             )}
             <p class="buttons">
-              <button type="button" onClick={() => dialog.current!.close()}>
+              <button type="button" disabled={busy} onClick={close}>
                 Cancel
               </button>
               <button class={`primary ${chosen.action}`} disabled={busy}>

@@ -35,6 +35,8 @@ export interface Row {
   mirrored?: boolean;
   audience: string;
   failedChecks: number;
+  /** The failed checks that rolled it back. A rollback resets `failedChecks`. */
+  checksAtRollback?: number;
   threshold: number;
   /** Checks in a row whose metrics could not be read, and how many of those roll it back. */
   unreadChecks: number;
@@ -267,6 +269,7 @@ const told = document.querySelector<HTMLMetaElement>('meta[name="coalmine-key"]'
 export const keyIsTold = told !== "";
 let key = "";
 
+export const hasKey = () => key !== "";
 export function setKey(value: string) {
   key = value.trim();
   sessionStorage.setItem(slot, key);

@@ -1,7 +1,7 @@
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { useAddress } from "./address";
-import { findKey, get, setKey, type About } from "./api";
+import { findKey, get, hasKey, setKey, type About } from "./api";
 import { follow, useLive } from "./live";
 import { Now } from "./now";
 import { sentence } from "./parts";
@@ -80,6 +80,11 @@ function AskKey() {
         <code>coalmine ui</code> has printed an address that ends in <code>#key=…</code>. Open it, or paste it here. Each start
         makes another key.
       </p>
+      {hasKey() && (
+        <p class="problem" role="alert">
+          That key is wrong, or it is from an earlier start.
+        </p>
+      )}
       <form onSubmit={enter}>
         <label>
           Address or key <input name="key" required autocomplete="off" spellcheck={false} />

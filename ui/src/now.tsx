@@ -16,6 +16,8 @@ const groups: [string, string, (row: Row) => boolean][] = [
   ["gates", "Gate left open", (row) => row.openGates.length > 0],
 ];
 
+const failedChecksOf = (row: Row) => row.checksAtRollback ?? row.failedChecks;
+
 type Order = (a: Row, b: Row) => number;
 const compare = (a: string, b: string) => (a < b ? -1 : a > b ? 1 : 0);
 const byName: Order = (a, b) => byNumbers(a.name, b.name) || byNumbers(a.namespace, b.namespace);
@@ -37,11 +39,15 @@ const columns: { id: string; name: string; order: Order }[] = [
   { id: "name", name: "Release", order: byName },
   { id: "phase", name: "Phase", order: (a, b) => compare(a.phase, b.phase) },
   { id: "traffic", name: "New version traffic", order: (a, b) => b.weight - a.weight },
-  { id: "failed", name: "Failed / threshold", order: (a, b) => b.failedChecks - a.failedChecks },
+  { id: "failed", name: "Failed / threshold", order: (a, b) => failedChecksOf(b) - failedChecksOf(a) },
   { id: "state", name: "Status", order: byNeed },
   { id: "promotion", name: "Earliest promotion", order: byTime((row) => row.promotionAt) },
   { id: "since", name: "Changed", order: (a, b) => compare(b.since ?? "", a.since ?? "") },
 ];
+
+/** Events and messages name a Canary as `name.namespace`, and the CLI as `namespace/name`. */
+const searchedText = (row: Row) =>
+  [idOf(row), `${row.name}.${row.namespace}`, row.phase, row.group, row.change].join(" ").toLowerCase();
 
 function choose(rows: Iterable<Row>, query: URLSearchParams): Row[] {
   const words = (query.get("q") ?? "").toLowerCase().split(/\s+/);
@@ -50,11 +56,7 @@ function choose(rows: Iterable<Row>, query: URLSearchParams): Row[] {
   const order = (columns.find(({ id }) => id === sort.replace("-", "")) ?? columns[4]).order;
   const sign = sort.startsWith("-") ? -1 : 1;
   return [...rows]
-    .filter(
-      (row) =>
-        inGroup(row) &&
-        words.every((word) => `${idOf(row)} ${row.phase} ${row.group ?? ""} ${row.change ?? ""}`.toLowerCase().includes(word)),
-    )
+    .filter((row) => inGroup(row) && words.every((word) => searchedText(row).includes(word)))
     .sort((a, b) => sign * order(a, b) || byName(a, b));
 }
 
@@ -126,10 +128,11 @@ function State({ row, now }: { row: Row; now: number }) {
 
 function Failed({ row }: { row: Row }) {
   const judged = isUnderWay(row.phase) && hasRelease(row.phase);
-  if (!judged && row.failedChecks === 0) return <td class="c-failed number soft blank">–</td>;
+  const failed = failedChecksOf(row);
+  if (!judged && failed === 0) return <td class="c-failed number soft blank">–</td>;
   return (
     <td class="c-failed number">
-      {row.failedChecks > 0 ? `${row.failedChecks}/${row.threshold}` : <span class="soft">none</span>}
+      {failed > 0 ? `${failed}/${row.threshold}` : <span class="soft">none</span>}
       {judged && row.unreadChecks > 0 && <small> {row.unreadChecks} with metric errors</small>}
     </td>
   );
@@ -223,7 +226,7 @@ export function Now({ query }: { query: URLSearchParams }) {
     [live.version],
   );
   useEffect(() => {
-    document.title = `${wanted > 0 ? `(${wanted}) ` : ""}Rollouts · Coalmine`;
+    document.title = `${wanted > 0 ? `(${wanted}) ` : ""}Releases · Coalmine`;
   }, [wanted]);
   useKeys();
 

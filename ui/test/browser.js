@@ -30,6 +30,10 @@ export async function tab(browser, options = {}) {
 /** An open tab draws itself every second, which slows down every later test. */
 export const closeTabs = (browser) => Promise.all(browser.contexts().map((context) => context.close()));
 
+/** Wait until the dashboard has drawn itself again, which it does every second. Timers fire in the order of their times. */
+export const redrawn = (page) =>
+  page.evaluate(() => new Promise((resolve) => setTimeout(() => requestAnimationFrame(() => setTimeout(resolve)), 1100)));
+
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 /** What would keep somebody from using the page: no names, no contrast, no order, or a page wider than its screen. */
 export async function barriers(page) {

@@ -48,7 +48,7 @@ before(async () => {
   const port = await freePort();
   const places = {
     "0.0.0.0:4180": `127.0.0.1:${port}`,
-    "127.0.0.1:4871": `127.0.0.1:${/page for people is on port (\d+)/.exec(world.programs.map((p) => p.said).join())[1]}`,
+    "127.0.0.1:4871": new URL(await world.operatorPage()).host,
     "https://login.example.com": provider.address,
   };
   const args = said(/args: \[(.*)\]/)

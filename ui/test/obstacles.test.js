@@ -2,7 +2,7 @@
 // operator runs; the test writes the statuses.
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
-import { barriers, closeTabs, open, tab } from "./browser.js";
+import { barriers, closeTabs, open, redrawn, tab } from "./browser.js";
 import { application } from "./objects.js";
 import { start } from "./world.js";
 
@@ -90,6 +90,24 @@ test("a rollback shows before its phase is written", limit, async () => {
   await page.getByRole("heading", { name: /web.*Rolling back/ }).waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /Next|Planned steps|remaining|Earliest promotion/);
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+});
+
+test("a promotion that waits for its pods has no time", limit, async () => {
+  const promote = (waits) => {
+    const at = new Date().toISOString().replace(/\.\d+/, "");
+    const record = { v: 1, began: at, before: { c: "app:1" }, after: { c: "app:2" }, waits: waits && { for: waits, since: at } };
+    const message = `\n${JSON.stringify(record)}`;
+    const conditions = [{ type: "Release", status: "True", reason: "Promoting", lastUpdateTime: at, message }];
+    return world.patch(`${path("pay")}/status`, { status: { phase: "Promoting", lastTransitionTime: at, conditions } });
+  };
+  await promote();
+  const page = await tab(browser);
+  await page.goto(`${world.page}&at=/rollout/prod/pay`);
+  await page.getByText(/, plus the time for its pods/).waitFor();
+  await promote("primary");
+  await page.getByText(/It waits for .*primary/).waitFor();
+  await redrawn(page);
+  assert.equal(await page.getByText("Earliest promotion").count(), 0);
 });
 
 test("a cancelled release is not called promoted, and earlier ones need no flight record", limit, async () => {

@@ -126,6 +126,8 @@ test("read a failed release word by word", async () => {
   const page = await tab(browser);
   await page.goto(world.page);
   await row(page, "cart").getByText("Failed").waitFor();
+  await row(page, "cart").getByRole("cell", { name: "1/1", exact: true }).waitFor();
+  assert.match((await world.verb("status", "-n", "prod")).said, /prod\/cart +Failed .* 1\/1/);
   await page.getByRole("link", { name: "cart", exact: true }).click();
   await page.getByRole("heading", { name: /cart.*Failed/ }).waitFor();
   const wanted = readFileSync(new URL("failed.txt", import.meta.url), "utf8");
