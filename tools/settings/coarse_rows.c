@@ -6,27 +6,22 @@
 #include "engine/least.h"
 #include "tools/scenario/exports.h"
 
-/* Check whether most rows are more than `gap_ms` apart. A few holes do not make an export coarse.
- */
-static bool has_wider_gaps(const struct metric_points *p, ms_t gap_ms)
+/* Check whether most rows are too far apart. A few holes do not make an export coarse. */
+static bool has_wider_gaps(const struct metric_points *p, ms_t step_ms)
 {
     size_t wider = 0;
 
     for (size_t i = 1; i < p->count; i++)
-        wider += p->points[i].at_ms - p->points[i - 1].at_ms > gap_ms;
+        wider += rows_are_coarse(p->points[i].at_ms - p->points[i - 1].at_ms, step_ms);
     return 2 * wider >= p->count;
 }
 
 static bool is_coarse(const struct metric_export *e, const struct analysis_spec *a)
 {
-    for (const struct metric_spec *m = a->metrics; m < a->metrics + a->metric_count; m++) {
-        /* In a cluster too, the checks within one window see the same dip. */
-        const ms_t step_ms = most(a->interval_ms, metric_window_ms(m));
-
+    for (const struct metric_spec *m = a->metrics; m < a->metrics + a->metric_count; m++)
         if (!m->observe_only && strcmp(m->name, e->metric) == 0 &&
-            has_wider_gaps(&e->source, step_ms + step_ms / 2))
+            has_wider_gaps(&e->source, row_step_ms(a, m)))
             return true;
-    }
     return false;
 }
 

@@ -59,14 +59,6 @@ static bool could_roll_back(const struct usage *u, const struct stretch *s)
 
 /* ---- the search ---- */
 
-static struct usage usage_or_abort(const struct metric_export *e, const struct record *record)
-{
-    const struct usage u = usage_of_export(e, record);
-
-    (void)or_abort(u.is_used);
-    return u;
-}
-
 /* The rows out of bounds that have failed checks. */
 struct dip {
     bool exists;

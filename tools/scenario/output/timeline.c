@@ -140,13 +140,15 @@ void timeline_verdict(const struct timeline *t, const struct timeline_block *end
 {
     bool good = strcmp(end->phase, "Succeeded") == 0 || strcmp(end->phase, "Initialized") == 0;
     bool bad = strcmp(end->phase, "Failed") == 0;
+    const char *mark = bad ? "✗" : good ? "✓" : "…";
+    enum ink ink = bad ? INK_RED : good ? INK_GREEN : INK_YELLOW;
 
-    timeline_ink(t, t->out, bad ? INK_RED : good ? INK_GREEN : INK_YELLOW);
-    strbuf_addf(t->out, "%s %s/%s: %s",
-                bad    ? "✗"
-                : good ? "✓"
-                       : "…",
-                end->ns, end->name, deleted ? "deleted" : end->phase);
+    if (end->is_doubted) {
+        mark = "?";
+        ink = INK_YELLOW;
+    }
+    timeline_ink(t, t->out, ink);
+    strbuf_addf(t->out, "%s %s/%s: %s", mark, end->ns, end->name, deleted ? "deleted" : end->phase);
     timeline_ink(t, t->out, INK_NONE);
     strbuf_adds(t->out, " at ");
     strbuf_adds(t->out, duration_text(end->at_ms).text);

@@ -41,6 +41,7 @@ struct timeline_block {
     const char *name, *ns; /* NULL if there is only one Canary */
     const char *phase;     /* NULL = from outside: the block shows no traffic */
     bool mirror;
+    bool is_doubted; /* a cluster may end the release differently */
     int weight;
 };
 
@@ -52,7 +53,7 @@ void timeline_block_end(struct timeline *t, const struct timeline_block *b);
 void timeline_end(struct timeline *t);
 /*
  * Print the start of a Canary's summary line, such as `✗ test/podinfo: Failed at 9m`. If `deleted`
- * is set, that word replaces the phase.
+ * is set, that word replaces the phase. A doubted verdict gets the mark `?`.
  */
 void timeline_verdict(const struct timeline *t, const struct timeline_block *end, bool deleted);
 /* Change the colour of what follows in `out`, if the timeline has colours. */
