@@ -170,6 +170,19 @@ test_a_first_row_with_an_error_is_refused_and_not_dropped() {
     says '#DIV/0!'
 }
 
+test_settings_share_a_file_only_if_they_read_it_alike() {
+    export_of 0 1 20x100,90,0.1
+    sed -i '1s/.*/time,good,bad,errors/' e.csv
+    local source names=(good bad errors ratio) sources=('name: good' 'name: bad' 'name: errors, unit: error-percent' 'name: errors, unit: error-ratio')
+    for source in 0 1 2 3; do
+        scenario Succeeded "request-success-rate: {csv: e.csv, ${sources[source]}}"
+        mv s.yaml "${names[source]}.yaml"
+    done
+    exits 0 "$coalmine" simulate good.yaml bad.yaml errors.yaml ratio.yaml --set analysis.threshold=2,4 -o json
+    equals "$(jq -r '.[] | .scenario + " " + .canaries[0].phase' "$out" | sort | uniq -c | xargs)" \
+        '3 bad Failed 3 errors Succeeded 3 good Succeeded 3 ratio Failed'
+}
+
 refuses_json() { # JSON TEXT
     echo "$1" >e.json
     scenario Succeeded 'request-success-rate: {prometheus: e.json}'
