@@ -3,16 +3,23 @@
 #define _DARWIN_C_SOURCE /* NOLINT(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
 #include "adapters/base/file_write.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "adapters/base/out_of_memory.h"
+
+/* A temporary file is called NAME.coalmine-PID.tmp. */
+#define TEMPORARY_MARK ".coalmine-"
+#define TEMPORARY_END ".tmp"
 
 static bool write_all(int fd, const struct strbuf *text)
 {
@@ -59,10 +66,8 @@ static bool keep_attributes(int fd, const struct stat *old)
  */
 static bool write_copy(const char *path, const struct stat *old, const struct strbuf *text)
 {
-    int fd;
+    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, old ? 0600 : 0666);
 
-    (void)unlink(path); /* left by a killed process that had our id */
-    fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, old ? 0600 : 0666);
     return close_after(fd, fd >= 0 && write_all(fd, text) && (!old || keep_attributes(fd, old)) &&
                                (fsync(fd) == 0 || errno == EINVAL));
 }
@@ -84,14 +89,54 @@ static bool is_as_seen(const char *path, const struct file_seen *seen)
     return same && at == seen->len;
 }
 
-/* Open the folder that contains `path`. Returns its descriptor, or -1. */
-static int open_folder_of(const char *path)
+static const char *folder_of(const char *path, char ret_folder[PATH_MAX])
 {
     const char *slash = strrchr(path, '/');
+
+    (void)snprintf(ret_folder, PATH_MAX, "%.*s.", slash ? (int)(slash + 1 - path) : 0, path);
+    return ret_folder;
+}
+
+/* Check whether this is a temporary file whose process has ended. */
+static int is_abandoned(const struct dirent *entry)
+{
+    const char *mark = NULL;
+    char *end;
+    long pid;
+
+    for (const char *at = entry->d_name; (at = strstr(at, TEMPORARY_MARK)) != NULL; at++)
+        mark = at;
+    if (!mark)
+        return false;
+    pid = strtol(mark + strlen(TEMPORARY_MARK), &end, 10);
+    return pid > 0 && pid <= INT_MAX && strcmp(end, TEMPORARY_END) == 0 &&
+           kill((pid_t)pid, 0) != 0 && errno == ESRCH;
+}
+
+static void remove_abandoned(const char *folder)
+{
+    struct dirent **entries = NULL;
+    const int count = scandir(folder, &entries, is_abandoned, NULL);
+    char path[PATH_MAX + NAME_MAX + 1];
+
+    for (int i = 0; i < count; i++) {
+        (void)snprintf(path, sizeof path, "%s/%s", folder, entries[i]->d_name);
+        (void)unlink(path);
+        free(entries[i]);
+    }
+    free(entries);
+}
+
+void file_name_temporary(struct strbuf *out, const char *path)
+{
+    static _Thread_local char cleaned[PATH_MAX]; /* many files in one folder need one search */
     char folder[PATH_MAX];
 
-    (void)snprintf(folder, sizeof folder, "%.*s.", slash ? (int)(slash + 1 - path) : 0, path);
-    return open(folder, O_RDONLY | O_CLOEXEC);
+    if (strcmp(folder_of(path, folder), cleaned) != 0)
+        remove_abandoned(folder_of(path, cleaned));
+    strbuf_addf(out, "%s" TEMPORARY_MARK "%ld" TEMPORARY_END, path, (long)getpid());
+    if (!out->failed)
+        (void)unlink(out->data); /* left by a killed process that had our id */
 }
 
 /*
@@ -100,7 +145,8 @@ static int open_folder_of(const char *path)
  */
 static bool put_in_place(const char *copy, const char *path, const struct file_seen *seen)
 {
-    const int folder = open_folder_of(path);
+    char name[PATH_MAX];
+    const int folder = open(folder_of(path, name), O_RDONLY | O_CLOEXEC);
     bool ok;
 
     if (folder >= 0 && seen)
@@ -127,7 +173,7 @@ static bool replace(const char *path, const struct file_seen *seen, const struct
 
         return close_after(fd, fd >= 0 && write_all(fd, text));
     }
-    strbuf_addf(&copy, "%s.%ld.tmp", path, (long)getpid());
+    file_name_temporary(&copy, path);
     work.path = copy.data;
     unfinished_add(&work);
     errno = ENOMEM;

@@ -12,6 +12,12 @@
  */
 bool file_write(const char *path, const struct strbuf *text);
 
+/*
+ * Write into the empty `out` the name of this process's temporary file beside `path`. First remove
+ * the temporary files that killed commands have left in that folder.
+ */
+void file_name_temporary(struct strbuf *out, const char *path);
+
 /* What a file held when it was read. */
 struct file_seen {
     const char *bytes; /* NULL = there was no such file */

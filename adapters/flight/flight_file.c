@@ -17,7 +17,11 @@
 int flight_fail(sqlite3 *db, int code, const char *path, const char *why, char *reterr,
                 size_t reterr_size)
 {
-    snprintf(reterr, reterr_size, "%s: %s", path, why ? why : sqlite3_errmsg(db));
+    char cause[256];
+
+    if (!why)
+        sql_say_error(db, cause, sizeof cause);
+    snprintf(reterr, reterr_size, "%s: %s", path, why ? why : cause);
     return code;
 }
 

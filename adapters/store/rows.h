@@ -60,9 +60,11 @@ struct store {
     char *text; /* STORE_TEXT_BYTES to render in */
 };
 
-/* The first failure is kept. */
+/* Record a failure and its cause, after the name of the file. The first failure is kept. */
 void store_fail(struct store *s, int error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* The same for the last call of SQLite. */
+void store_fail_sql(struct store *s);
 int store_prepare(struct store *s);
 void store_finalize(struct store *s);
 void rows_put(void *self, const struct row *row);

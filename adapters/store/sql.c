@@ -1,5 +1,8 @@
 #include "adapters/store/sql.h"
 
+#include <stdio.h>
+#include <string.h>
+
 #include <stddef.h>
 
 int64_t sql_query_int(sqlite3 *db, const char *sql, int64_t otherwise)
@@ -27,4 +30,14 @@ const char *sql_column_text(sqlite3_stmt *statement, int column)
     const char *text = (const char *)sqlite3_column_text(statement, column);
 
     return text ? text : "";
+}
+
+void sql_say_error(sqlite3 *db, char *reterr, size_t reterr_size)
+{
+    const int code = sqlite3_errcode(db);
+    const int error =
+        code == SQLITE_IOERR || code == SQLITE_CANTOPEN ? sqlite3_system_errno(db) : 0;
+
+    (void)snprintf(reterr, reterr_size, "%s%s%s", sqlite3_errmsg(db), error ? ": " : "",
+                   error ? strerror(error) : "");
 }

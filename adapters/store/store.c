@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "adapters/base/file_write.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/store/comparison.h"
 #include "adapters/store/rows.h"
@@ -21,21 +22,42 @@
 
 void store_fail(struct store *s, int error, const char *format, ...)
 {
+    char cause[256];
     va_list args;
 
     if (s->failed != 0)
         return;
     s->failed = error;
     va_start(args, format);
-    vsnprintf(s->error, sizeof s->error, format, args);
+    vsnprintf(cause, sizeof cause, format, args);
     va_end(args);
+    snprintf(s->error, sizeof s->error, "%s: %s", s->path, cause);
+}
+
+void store_fail_sql(struct store *s)
+{
+    char cause[256];
+
+    sql_say_error(s->db, cause, sizeof cause);
+    store_fail(s, sqlite3_errcode(s->db) == SQLITE_FULL ? -ENOSPC : -EIO, "%s", cause);
+}
+
+static void fail_with_errno(struct store *s, int error)
+{
+    store_fail(s, error == ENOSPC || error == ENOMEM ? -error : -EIO, "%s", strerror(error));
+}
+
+static bool is_empty_file(const char *path)
+{
+    struct stat st;
+
+    return lstat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_size == 0;
 }
 
 static bool run_sql(struct store *s, const char *sql)
 {
     if (s->failed == 0 && sqlite3_exec(s->db, sql, NULL, NULL, NULL) != SQLITE_OK)
-        store_fail(s, sqlite3_errcode(s->db) == SQLITE_FULL ? -ENOSPC : -EIO, "%s",
-                   sqlite3_errmsg(s->db));
+        store_fail_sql(s);
     return s->failed == 0;
 }
 
@@ -171,24 +193,20 @@ static void create_schema(struct store *s)
 /* A file of our own beside the final one, so that the link at the end stays on one disk. */
 static void open_temporary(struct store *s)
 {
-    size_t size = strlen(s->path) + 32;
-    char *name = malloc(size);
+    struct strbuf name = STRBUF_INIT;
+    int fd;
 
-    if (!name) {
-        store_fail(s, -ENOMEM, "out of memory");
-        return;
-    }
-    snprintf(name, size, "%s.%ld.tmp", s->path, (long)getpid());
-    int fd = open(name, O_CREAT | O_EXCL | O_RDWR, 0666);
+    file_name_temporary(&name, s->path);
+    fd = name.failed ? -1 : open(name.data, O_CREAT | O_EXCL | O_RDWR, 0666);
     if (fd < 0) {
-        store_fail(s, errno == ENOSPC ? -ENOSPC : -EIO, "%s: %s", name, strerror(errno));
-        free(name);
+        fail_with_errno(s, name.failed ? ENOMEM : errno);
+        strbuf_release(&name);
         return;
     }
     close(fd);
-    s->temporary = name;
-    if (sqlite3_open_v2(name, &s->db, SQLITE_OPEN_READWRITE, NULL) != SQLITE_OK)
-        store_fail(s, -EIO, "%s: %s", name, sqlite3_errmsg(s->db));
+    s->temporary = name.data;
+    if (sqlite3_open_v2(s->temporary, &s->db, SQLITE_OPEN_READWRITE, NULL) != SQLITE_OK)
+        store_fail_sql(s);
     /* Nobody else knows the file, and it is thrown away when anything fails. */
     run_sql(s,
             "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA locking_mode = EXCLUSIVE");
@@ -230,30 +248,45 @@ static void each_table_of_runs(struct store *s, void (*act)(struct store *s, con
     }
 }
 
-static void open_existing(struct store *s, enum store_mode mode)
+/*
+ * Open or create the final file, and begin a transaction. Returns false, with the file closed
+ * again, if its creator has removed it while we waited for the lock.
+ */
+static bool lock_file(struct store *s)
 {
     const bool was_absent = access(s->path, F_OK) != 0;
-    struct stat st;
     int has_moved = 0;
 
     if (sqlite3_open_v2(s->path, &s->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, NULL) !=
         SQLITE_OK) {
-        store_fail(s, -EIO, "%s: %s", s->path, sqlite3_errmsg(s->db));
-        return;
+        store_fail_sql(s);
+        return true;
     }
     sqlite3_busy_timeout(s->db, BUSY_MS);
-    run_sql(s, "BEGIN IMMEDIATE");
-    s->in_transaction = s->failed == 0;
-    /* Its creator may have removed the file while we waited for the lock. */
+    s->in_transaction = sqlite3_exec(s->db, "BEGIN IMMEDIATE", NULL, NULL, NULL) == SQLITE_OK;
+    s->is_new = was_absent && sqlite3_errcode(s->db) != SQLITE_BUSY && is_empty_file(s->path);
+    if (!s->in_transaction)
+        store_fail_sql(s);
     sqlite3_file_control(s->db, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
-    if (has_moved)
-        store_fail(s, -EIO, "%s: another command has removed it", s->path);
-    s->is_new = was_absent && s->failed == 0 && lstat(s->path, &st) == 0 && st.st_size == 0;
+    if (!has_moved)
+        return true;
+    sqlite3_close(s->db);
+    s->db = NULL;
+    s->in_transaction = s->is_new = false;
+    s->failed = 0;
+    return false;
+}
+
+static void open_existing(struct store *s, enum store_mode mode)
+{
+    if (!lock_file(s) && !lock_file(s))
+        store_fail(s, -EIO, "another command has removed it");
+    if (s->failed != 0)
+        return;
     if (mode == STORE_REPLACE)
         each_table_of_runs(s, drop_table);
     /* A file of an older Coalmine gets the tables that it does not have, and today's views. */
-    if (s->failed == 0)
-        create_schema(s);
+    create_schema(s);
     s->run = sql_query_int(s->db, "SELECT max(run) FROM runs", 0);
 }
 
@@ -307,6 +340,9 @@ void store_close(struct store *s)
     if (!s)
         return;
     store_finalize(s);
+    /* Remove a file that never got a commit, before the rollback lets another command in. */
+    if (s->is_new && (sqlite3_txn_state(s->db, NULL) == SQLITE_TXN_WRITE || is_empty_file(s->path)))
+        unlink(s->path);
     if (s->in_transaction)
         sqlite3_exec(s->db, "ROLLBACK", NULL, NULL, NULL);
     unfinished_drop(&s->unfinished);
@@ -325,7 +361,7 @@ static void ensure_transaction(struct store *s)
     if (s->in_transaction || s->failed != 0)
         return;
     if (s->committed && s->mode == STORE_REPLACE) {
-        store_fail(s, -EINVAL, "%s is already written", s->path);
+        store_fail(s, -EINVAL, "it is already written");
         return;
     }
     s->in_transaction = run_sql(s, "BEGIN IMMEDIATE");
@@ -365,7 +401,7 @@ void store_end_run(struct store *s, ms_t end_ms)
     sqlite3_bind_int64(s->end_run, 1, end_ms);
     sqlite3_bind_int64(s->end_run, 2, s->run);
     if (sqlite3_step(s->end_run) != SQLITE_DONE)
-        store_fail(s, -EIO, "%s", sqlite3_errmsg(s->db));
+        store_fail_sql(s);
     sqlite3_reset(s->end_run);
 }
 
@@ -449,12 +485,12 @@ static void put_in_place(struct store *s)
 {
     store_finalize(s);
     if (sqlite3_close(s->db) != SQLITE_OK)
-        store_fail(s, -EIO, "%s: cannot be closed", s->temporary);
+        store_fail(s, -EIO, "cannot be closed");
     else
         s->db = NULL;
     int fd = open(s->temporary, O_RDONLY);
     if (fd < 0 || fsync(fd) != 0)
-        store_fail(s, -EIO, "%s: %s", s->temporary, strerror(errno));
+        fail_with_errno(s, errno);
     if (fd >= 0)
         close(fd);
     if (s->failed == 0 && link(s->temporary, s->path) != 0) /* a link never replaces a file */
@@ -475,8 +511,12 @@ int store_commit(struct store *s)
     return s->failed;
 }
 
-const char *store_error(const struct store *s)
+const char *store_error(struct store *s)
 {
+    const int code = s->db ? sqlite3_errcode(s->db) : SQLITE_OK;
+
+    if (code != SQLITE_OK && code != SQLITE_ROW && code != SQLITE_DONE)
+        store_fail_sql(s);
     return s->error;
 }
 

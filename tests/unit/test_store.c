@@ -469,7 +469,8 @@ START_TEST(no_value_goes_into_a_column_of_another_name)
     put_first_tick(&sink);
     put_second_tick(&sink);
     ck_assert_int_eq(store_commit(s), -EIO);
-    ck_assert_str_eq(store_error(s), altered[_i].error);
+    ck_assert_int_eq(strncmp(store_error(s), path, strlen(path)), 0);
+    ck_assert_str_eq(store_error(s) + strlen(path) + strlen(": "), altered[_i].error);
     store_close(s);
     ck_assert_str_eq(query("SELECT run FROM runs"), "1");
     remove_directory();

@@ -1,10 +1,12 @@
 /* coalmine cluster: serve the simulated Kubernetes API on a port. */
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "adapters/base/file_write.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/inputs.h"
 #include "adapters/base/words.h"
@@ -165,7 +167,8 @@ static bool holds_something_else(const char *path)
 
 static int write_kubeconfig(const char *path, unsigned port)
 {
-    FILE *f;
+    struct strbuf text = STRBUF_INIT;
+    bool is_written;
 
     if (holds_something_else(path)) {
         fprintf(stderr,
@@ -175,19 +178,18 @@ static int write_kubeconfig(const char *path, unsigned port)
                 path);
         return EXIT_WORLD;
     }
-    f = fopen(path, "w");
-    if (!f) {
-        fprintf(stderr, "coalmine: cannot write %s\n", path);
-        return EXIT_WORLD;
-    }
-    fprintf(f,
-            "apiVersion: v1\nkind: Config\nclusters: [{name: simulated, cluster: {server: "
-            "\"http://127.0.0.1:%u\"}}]\n"
-            "users: [{name: admin, user: {token: admin}}]\n"
-            "contexts: [{name: simulated, context: {cluster: simulated, user: "
-            "admin}}]\ncurrent-context: simulated\n",
-            port);
-    return fclose(f) == 0 ? EXIT_YES : EXIT_WORLD;
+    strbuf_addf(&text,
+                "apiVersion: v1\nkind: Config\nclusters: [{name: simulated, cluster: {server: "
+                "\"http://127.0.0.1:%u\"}}]\n"
+                "users: [{name: admin, user: {token: admin}}]\n"
+                "contexts: [{name: simulated, context: {cluster: simulated, user: "
+                "admin}}]\ncurrent-context: simulated\n",
+                port);
+    is_written = file_write(path, &text);
+    if (!is_written)
+        fprintf(stderr, "coalmine cluster: cannot write %s: %s\n", path, strerror(errno));
+    strbuf_release(&text);
+    return is_written ? EXIT_YES : EXIT_WORLD;
 }
 
 static int serve(const struct args *args, struct simkube *k, struct loop *loop, uint16_t port)

@@ -8,6 +8,7 @@
 
 #include <sqlite3.h>
 
+#include "adapters/base/file_write.h"
 #include "tools/args/profile.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
@@ -306,11 +307,14 @@ static int copy(struct job *j, sqlite3 *db)
     char error[ERROR_MAX] = "";
 
     if (sends) {
+        struct strbuf name = STRBUF_INIT;
+
         screen_begin_data();
-        to = arena_printf(j->arena, "%s.copy-%ld", j->file, (long)getpid());
+        file_name_temporary(&name, j->file);
+        to = name.failed ? NULL : arena_strdup(j->arena, name.data);
+        strbuf_release(&name);
         if (!to)
             return EXIT_WORLD;
-        unlink(to); /* left by a process of this number that was killed */
     }
     if (flight_copy(db, to, error, sizeof(error)) != 0) {
         fprintf(stderr, "coalmine replay: %s\n", error);

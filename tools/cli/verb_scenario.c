@@ -35,15 +35,18 @@ static int from_flight(struct job *j)
 static int write_out(const struct job *j, const char *path)
 {
     FILE *f = strcmp(path, "-") == 0 ? stdout : fopen(path, "wx");
+    const bool is_created = f && f != stdout;
     bool ok = f && fwrite(strbuf_str(&j->out), 1, j->out.len, f) == j->out.len;
 
-    if (f && f != stdout)
+    if (is_created)
         ok = fclose(f) == 0 && ok;
     if (!ok) {
         fprintf(stderr, "coalmine scenario: %s: %s\n", path, strerror(errno));
+        if (is_created)
+            (void)remove(path);
         return EXIT_WORLD;
     }
-    if (f != stdout) {
+    if (is_created) {
         struct strbuf word = STRBUF_INIT;
 
         quote_shell(&word, path);

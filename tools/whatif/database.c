@@ -279,13 +279,13 @@ int whatif_store_sweep(const char *path, const char *json, const char *caveat,
     if (rc == -EINVAL)
         strbuf_addf(reterr, "%s: not the JSON of a sweep", path);
     else if (rc != 0)
-        strbuf_addf(reterr, "%s: %s", path, sqlite3_errmsg(w.db));
+        strbuf_adds(reterr, store_error(store));
     sqlite3_finalize(w.cell);
     sqlite3_finalize(w.weight);
     sqlite3_finalize(w.curve);
     sqlite3_finalize(w.note);
     if (rc == 0 && (rc = store_commit(store)) != 0)
-        strbuf_addf(reterr, "%s: %s", path, store_error(store));
+        strbuf_adds(reterr, store_error(store));
     store_close(store);
     return rc;
 }
