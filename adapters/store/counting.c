@@ -41,6 +41,7 @@ struct history_counting history_counting_get(struct sqlite3 *db, struct arena *a
     struct history_counting counted = {.knows_series =
                                            cJSON_IsNumber(series) && series->valueint >= 0};
 
+    counted.is_missing = !note;
     if (samples)
         counted.samples = cJSON_IsTrue(samples) ? FIRST_SAMPLES_ADDED : FIRST_SAMPLES_UNAVAILABLE;
     if (counted.knows_series)

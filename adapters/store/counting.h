@@ -16,12 +16,14 @@ struct history_counting {
     bool knows_series;
     uint32_t series_per_pod; /* over which a pod spreads its errors; 0 = they begin at 0 */
     const char *refusal;     /* why the store did not answer a query about this; or NULL */
+    bool is_missing;         /* after loading: the file is older than this note */
 };
 
 /* Store `counted` beside the history that has this label. Returns 0, -ENOMEM or -EIO. */
 int history_counting_put(struct sqlite3 *db, struct arena *arena, const struct history_label *label,
                          const struct history_counting *counted);
-/* Load what is stored beside the history that has this label. It is all zero if nothing is. */
+/* Load what is stored beside the history that has this label. Without a note, only `is_missing` is
+ * set. */
 struct history_counting history_counting_get(struct sqlite3 *db, struct arena *arena,
                                              const struct history_label *label);
 

@@ -150,10 +150,10 @@ grep -q 'shop/nginx would have promoted this release' "$work/audit" || fail "an 
     fail "histories of 0.16.1: $(cat "$work/err" "$work/audit")"
 [ "$(jq -r '.canaries[] | select(any(.notModelled[]?; .why // "" | contains("older version"))) | .canary' "$work/audit")" = shop/kuma ] ||
     fail "only Kuma's history of 0.16.1 has counted other requests: $(cat "$work/audit")"
-# 0.18.1 rolled back 83.9% of the replays. The history has lost first errors, so the replay must not lose them again.
+# 0.18.1 rolled back 83.9% of the replays. The history has lost first errors, and a real canary would lose more.
 older=(audit tests/golden/stored/history-0.18.1.yaml --history "$work/history-0.18.1.db" --runs 1000 -o json)
 "$coalmine" "${older[@]}" --incident 2027-01-04T18:34:00Z..15m >"$work/audit" 2>"$work/err"
-jq -e '.canaries[0] | (.rollback.p - 0.839 | fabs) < 0.04 and any(.notModelled[]; .why | contains("rate() alone"))' "$work/audit" >/dev/null ||
+jq -e '.canaries[0] | .stopped == null and (.whyNot | contains("--refresh")) and (.rollback.high - 0.839 | fabs) < 0.04 and .incident.during.failed > 0' "$work/audit" >/dev/null ||
     fail "an incident of 0.18.1: $(cat "$work/err" "$work/audit")"
 "$coalmine" "${older[@]}" >"$work/audit" 2>"$work/err"
 jq -e '.canaries[0].history.secondsWithData == 3600' "$work/audit" >/dev/null || fail "a history of 0.18.1: $(cat "$work/err" "$work/audit")"

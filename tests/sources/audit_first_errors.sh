@@ -206,6 +206,53 @@ test_a_history_without_first_errors_does_not_lose_them_again() {
     has ".incident.during.failed < 0.8 * $(true_failures routes) and .rollback.p > 0.5"
     says 'the history was fetched with rate() alone; --prometheus with --refresh'
 }
+forget_first_errors() { sqlite3 history.db "DELETE FROM history_notes WHERE queries LIKE 'first errors%'"; }
+test_an_older_history_gives_no_figure_that_depends_on_first_errors() {
+    local p
+    files hourly-zero rate
+    audit "${fetch[@]}"
+    p=$(jq .falseRollbacks.p json)
+    forget_first_errors
+    for source in --history=history.db "--prometheus=http://$address"; do # the server is not asked again
+        if [[ $source == --history* ]]; then run --runs 200 "$source"; else audit "$source"; fi
+        has ".falseRollbacks | .p == null and .low < $p / 2 and (.high - $p | fabs) < 0.1"
+        says '% to '
+        says 'which this older history does not record; --prometheus with --refresh'
+    done
+    exits 3 "$coalmine" tune app.yaml canary.yaml --history history.db --runs 200
+    says --refresh
+    exits 0 "$coalmine" sweep app.yaml canary.yaml --history history.db --runs 200
+    says --refresh
+    audit "${fetch[@]}" --refresh
+    has ".falseRollbacks.p == $p and .uncertain == null"
+}
+test_an_older_history_gives_no_verdict_that_depends_on_first_errors() {
+    local command=("$coalmine" audit app.yaml canary.yaml --history history.db --runs 200 --max-false-rollbacks 30% --catch 50%@50%)
+    files week series
+    run --runs 200 --since 2d --until "$(at 0)" "${fetch[@]}"
+    exits 0 "${command[@]}"
+    forget_first_errors
+    exits 3 "${command[@]}"
+    says '1 Canary needs a newer history.'
+    exits 3 "${command[@]}" -o json
+    jq -e '.uncertain == 1 and (.canaries[0] | .fine == null and .advice == null and .history.requests > 0)' "$out"
+}
+test_a_refresh_keeps_a_period_that_the_server_has_dropped() {
+    files hourly series
+    audit "${fetch[@]}"
+    cp json kept
+    # The server has only the last two hours of `retention`, and nothing of `gone`.
+    for name in hourly:retention retention:gone; do
+        for table in histories history_notes; do
+            sqlite3 history.db "UPDATE $table SET canary = replace(canary, '${name%:*}', '${name#*:}'), queries = replace(queries, '${name%:*}', '${name#*:}')"
+        done
+        files "${name#*:}" series
+        audit "${fetch[@]}" --refresh
+        says 'the server has less of this period than history.db'
+        run --runs 200 --history history.db
+        has ".history == $(jq .history kept)"
+    done
+}
 test_audit_goes_on_without_a_refused_query() {
     refuse 422 min_over_time
     files hourly series

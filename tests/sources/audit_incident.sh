@@ -44,7 +44,18 @@ during='m > 0 && m < 20'
 old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b last=9b7d6c5f4
 {
     service broken 6000 "$during ? 0.3 : 0.001" 0
-    service app 6000 "$during ? 0.3 : 0.001" 0 $old-aaaaa
+    service app 'm < 0 ? 6000 : -1' 0.001 0 $old-aaaaa
+    service app 'm > 0 ? 6000 : m > -1 ? 0 : -1' "$during ? 0.3 : 0.001" 0 $new-aaaaa
+    # An outage: without a deploy, with one in its middle, with a worse one in its middle, and four minutes after one.
+    service outage 6000 "$during ? 0.3 : 0.001" 0 $old-aaaaa
+    for name in amid:5:0.3 worse:5:0.9 unlucky:-4:0.3; do
+        IFS=: read -r name deployed share <<<"$name"
+        service "$name" "m < $deployed + 1 ? 6000 : -1" "$during ? 0.3 : 0.001" 0 $old-aaaaa
+        service "$name" "m > $deployed ? 6000 : -1" "$during ? $share : 0.001" 0 $new-aaaaa
+    done
+    # A revert brings back a version that now fails.
+    service back 'm < -100 || m > 0 ? 6000 : -1' "$during ? 0.3 : 0.001" 0 $old-aaaaa
+    service back 'm > -101 && m < 1 ? 6000 : -1' 0.001 0 $new-aaaaa
     service mild 6000 "$during ? 0.005 : 0.001" 0
     service borderline 600 "$during ? 0.012 : 0" 0
     hours=21 service uncertain 600 "$during ? 0.015 : 0.003" 0
@@ -144,7 +155,7 @@ has() { # CONDITION
 test_a_release_that_fails_requests_is_rolled_back() {
     canary broken
     replay 0 "${fetch[@]}"
-    [[ $(<"$out") == 'Yes: shop/broken would have rolled this release back.'* ]]
+    [[ $(<"$out") == 'Yes, if a release caused this: shop/broken would have rolled it back.'* ]]
     says 'rolled back in 100% of 400 replays, typically 4m after its first traffic and at a weight of 10%, because the metric request-success-rate fails'
     says 'errors 0.10% 28.'
     says "from $(at 0 '%F %R')"
@@ -156,6 +167,53 @@ test_a_release_that_fails_requests_is_rolled_back() {
     has '.incident.during.failed - 36000 | fabs < 200'
     has ".incident | .end == \"recovery\" and .to >= \"$(at 20)\" and .to <= \"$(at 21)\" and .before.rps == 100 and .before.errors == 0.001"
     has '.incident | .before.latencyMs == 99 and .allowed == {errors: 0.01, latencyMs: 500}'
+}
+
+test_an_outage_without_a_deploy_is_no_release() {
+    canary outage
+    replay 3 "${fetch[@]}" --save tests/outage.yaml
+    says 'No release: the pods of shop/outage show no new version'
+    says 'Suppose that a new version behaved like this'
+    does_not_say 'In the real incident'
+    has '.stopped == null and .whyNotCode == "noRelease" and .rollback.p == 1 and .rollback.failedRequests == null'
+    exits 0 "$coalmine" test tests
+    replay 3 --history history.db
+    # An older history does not say whether the series name pods.
+    sqlite3 history.db "UPDATE history_notes SET json = json_remove(json, '\$.namesPods')"
+    replay 0 --history history.db
+    says 'Yes, if a release caused this'
+}
+
+test_a_deploy_during_an_outage_is_its_cause_only_if_it_fails_more() {
+    canary amid
+    for minutes in 5 10; do
+        replay 3 "${fetch[@]}" --incident "$(at $minutes)"
+        says 'Not this release: the old version of shop/amid was already failing as much'
+        has '.stopped == null and .whyNotCode == "olderFault" and .rollback.failedRequests == null'
+    done
+    canary worse
+    replay 0 "${fetch[@]}" --incident "$(at 5)"
+    says 'Yes: shop/worse would have rolled this release back.'
+}
+
+test_a_fault_that_ends_without_a_revert_is_pointed_out() {
+    canary unlucky "$errors" 'maxWeight: 50, stepWeight: 5'
+    replay 0 "${fetch[@]}"
+    says 'while this version kept serving'
+}
+
+test_a_revert_may_be_the_cause() {
+    canary back
+    replay 0 "${fetch[@]}" --incident "$(at 5)"
+    says 'Yes, if a release caused this'
+}
+
+test_a_service_without_a_release_does_not_count_for_the_exit_code() {
+    canary outage "${errors/99/50}"
+    mv canary.yaml other.yaml
+    canary stuck
+    replay 0 "${fetch[@]}"
+    says 'The exit code leaves out 1 of the 2 Canaries'
 }
 
 test_errors_within_the_bound_are_promoted() {
@@ -467,7 +525,8 @@ test_a_rolling_update_is_read_from_the_new_pods_alone() {
 
 test_the_fix_is_not_taken_for_the_new_version() {
     canary fixed
-    replay 0 "${fetch[@]}"
+    replay 3 "${fetch[@]}"
+    says 'No release'
     says 'behaves as the whole service did'
     has '.incident.source == "service"'
 }

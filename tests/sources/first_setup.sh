@@ -96,14 +96,15 @@ test_a_series_file_that_is_edited_meanwhile_stays() {
 }
 test_all_buckets_of_spring_boot_are_replayed() {
     init 0 spring
-    exits 0 "$coalmine" audit app.yaml --prometheus "$address" --incident $((now - 3600)) --runs 100 -o json
+    exits 3 "$coalmine" audit app.yaml --prometheus "$address" --incident $((now - 3600)) --runs 100 -o json
     # The 99th percentile of an exponential distribution is 4.6 times its mean.
     jq -e '.canaries[0] | debug | .rollback.metric == "request-duration" and (.incident.before.latencyMs - 230 | fabs) < 10' "$out"
     exits 3 "$coalmine" tune canary.yaml app.yaml --prometheus "$address" --since 3h --runs 100
     says 'In 3 hours of history'
     sed -i -E 's/\{max: [0-9]{3}\}/{min: 50, max: 1500}/' canary.yaml # a second bound needs buckets far from the first
     grep 'min: 50,' canary.yaml
-    exits 0 "$coalmine" audit canary.yaml app.yaml --history history.db --incident $((now - 3600)) --runs 100
+    exits 3 "$coalmine" audit canary.yaml app.yaml --history history.db --incident $((now - 3600)) --runs 100
+    says 'is rolled back in 100% of 100 replays'
 }
 test_a_busy_store_gives_the_same_canary() {
     init 0 spring

@@ -83,8 +83,9 @@ END
 ask() { # CODE COMMAND [OPTION]...
     exits "$1" "$coalmine" "$2" canary.yaml --prometheus "$address" --since 3d "${until[@]}" --runs 400 "${@:3}"
 }
-stops() { # MINUTES-AGO [..TO]
-    exits 0 "$coalmine" audit canary.yaml --prometheus "$address" --incident "$((now - 60 * $1))${2-}" --runs 400
+stops() { # MINUTES-AGO [..TO]: it would stop a version with that fault; the pods show no deploy
+    exits 3 "$coalmine" audit canary.yaml --prometheus "$address" --incident "$((now - 60 * $1))${2-}" --runs 400
+    says 'is rolled back in 100% of 400 replays'
 }
 comments() { sed -n 's/^# //p' "$out" | tr '\n' ' '; }
 

@@ -88,7 +88,14 @@ void spool_add_first(struct spool *s, const struct document *canary, const char 
 /* ---- results ---- */
 
 /* The audit's verdict on a Canary. Higher values come first in the table. */
-enum verdict { VERDICT_NOT_MODELLED, VERDICT_TOO_SHORT, VERDICT_FINE, VERDICT_STALE, VERDICT_OVER };
+enum verdict {
+    VERDICT_NOT_MODELLED,
+    VERDICT_TOO_SHORT,
+    VERDICT_FINE,
+    VERDICT_UNCERTAIN, /* it depends on first errors that an older history does not record */
+    VERDICT_STALE,
+    VERDICT_OVER
+};
 
 enum result_text {
     RESULT_NAME,  /* NAMESPACE/NAME */

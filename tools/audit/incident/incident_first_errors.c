@@ -25,6 +25,46 @@ void incident_replay_without_loss(const struct budget *budget, const struct what
                             (other.is_caught && other.rollback.low > x->rollback.high);
 }
 
+/* Return the chance of a rollback if the Canary's rate() loses the first errors of many series. */
+static double caught_with_loss(const struct budget *budget, const struct whatif_setup *s,
+                               const struct primary_series *series, const struct incident *x)
+{
+    struct whatif_setup lossy = *s;
+    struct incident other;
+
+    lossy.plan.model.series_per_pod = LOST_SERIES_PER_POD;
+    lossy.plan.notes = NULL;
+    return incident_replay(x->time, budget, &lossy, series, &other).text ? x->rollback.share
+                                                                         : other.rollback.share;
+}
+
+/* Check whether the incident would keep the Canary's bound even with the errors that it lacks. */
+static bool is_within_bound_anyway(const struct incident *x)
+{
+    return (double)x->during.failed + lost_errors_at_most(x->during.failed, 1) <=
+           x->allowed_errors * (double)x->during.requests;
+}
+
+struct why_not incident_doubt_old_history(const struct budget *budget, const struct whatif_setup *s,
+                                          const struct primary_series *series, struct incident *x)
+{
+    struct share_range r = {false, x->rollback.share, x->rollback.share};
+
+    if (!x->history || s->unknown_first_errors == FIRST_ERRORS_KNOWN)
+        return (struct why_not){0};
+    if (s->unknown_first_errors == FIRST_ERRORS_MAY_BE_SEEN)
+        r.low = caught_with_loss(budget, s, series, x);
+    else if (!x->is_caught && !is_within_bound_anyway(x))
+        r.high = 1;
+    r.depends = r.high - r.low >= GAP_MIN;
+    if (!r.depends)
+        return (struct why_not){0};
+    x->unknown_rollback = r;
+    x->is_replayed = false;
+    return (struct why_not){OBSTACLE_OLD_HISTORY,
+                            "the answer depends on " LOST_ERRORS_LACK "; " LOST_ERRORS_CURE};
+}
+
 void incident_add_first_errors(struct strbuf *out, const struct whatif_setup *s,
                                const struct incident *x)
 {

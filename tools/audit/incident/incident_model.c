@@ -165,8 +165,7 @@ static bool breaks_a_bound(const struct incident *x, uint32_t slot)
     const struct incident_figures f =
         incident_measure(x, x->history, (struct slots){slot, slot + 1});
 
-    return f.errors > x->allowed_errors || f.latency_ms > x->allowed_latency_ms ||
-           f.mean_ms > x->allowed_mean_ms;
+    return incident_breaks_a_bound(x, &f);
 }
 
 /*

@@ -128,7 +128,8 @@ static void add_result(void *ctx, size_t rank, const struct audit_result *r)
     if (r->verdict == VERDICT_FINE || r->verdict == VERDICT_OVER)
         sqlite3_bind_int(st, 4, r->verdict == VERDICT_FINE);
     if (r->verdict != VERDICT_NOT_MODELLED) {
-        sqlite3_bind_double(st, 5, r->false_rollbacks);
+        if (r->verdict != VERDICT_UNCERTAIN)
+            sqlite3_bind_double(st, 5, r->false_rollbacks);
         sqlite3_bind_text(st, 6, r->texts[RESULT_STOPS], -1, SQLITE_STATIC);
         sqlite3_bind_text(st, 7, r->texts[RESULT_MISSES], -1, SQLITE_STATIC);
         sqlite3_bind_text(st, 8, *r->texts[RESULT_CHANGE] ? r->texts[RESULT_CHANGE] : "none needed",

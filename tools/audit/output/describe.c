@@ -124,6 +124,10 @@ static void add_stops(struct strbuf *out, const struct subject *x)
                     stale->items[0].kind == STALE_REPLACED ? "100% (from now on)" : "cannot tell");
         return;
     }
+    if (x->entry->lost.false_rollbacks.depends) {
+        lost_errors_add_range(out, x->entry->lost.false_rollbacks);
+        return;
+    }
     if (!whatif_metric_flaw(&x->setup->metrics, false) || x->b->figures.false_rollbacks <= 0.05) {
         backtest_add_stops(out, x->b);
         return;
@@ -137,6 +141,8 @@ static void add_misses(struct strbuf *out, const struct subject *x)
 
     if (flaw && flaw->misses)
         strbuf_addf(out, "errors with %s", flaw->misses);
+    else if (lost_errors_matter(&x->entry->lost))
+        strbuf_adds(out, "unknown");
     else
         backtest_add_misses(out, x->budget, x->b);
     if (x->entry->stale.loose.count > 0)
@@ -154,8 +160,10 @@ static void add_detection(struct strbuf *texts, const struct subject *x)
         strbuf_adds(&texts[RESULT_DETECTS], "unknown");
         return;
     }
-    backtest_add_share(&texts[RESULT_CATCHES], x->b->figures.caught);
-    if (x->b->price.least_errors > 0)
+    lost_errors_add_share(&texts[RESULT_CATCHES], x->b->figures.caught, x->entry->lost.caught);
+    if (lost_errors_matter(&x->entry->lost))
+        strbuf_adds(&texts[RESULT_DETECTS], "unknown");
+    else if (x->b->price.least_errors > 0)
         strbuf_addf(&texts[RESULT_DETECTS], "%g%%", 100 * x->b->price.least_errors);
     else
         strbuf_adds(&texts[RESULT_DETECTS], "none");
@@ -197,6 +205,8 @@ static void add_change(struct strbuf *out, const struct subject *x)
         strbuf_adds(out, "exclude the primary from its query");
     } else if (x->entry->flaw) {
         strbuf_adds(out, x->entry->flaw);
+    } else if (lost_errors_matter(&x->entry->lost)) {
+        strbuf_adds(out, "fetch its history again, with --refresh");
     } else if (shown_advice(x) == x->safe) {
         advice_add_changes(out, x->safe);
     } else if (advice_is_given(x->bold)) {
@@ -275,6 +285,8 @@ static void add_sentences(struct strbuf *out, const struct subject *x)
     const struct backtest *b = x->b;
     char took[24];
 
+    if (lost_errors_matter(&x->entry->lost))
+        return;
     strbuf_adds(out, "It ");
     audit_add_figures(out, x->budget, &b->figures);
     strbuf_adds(out, ".\n");
@@ -322,6 +334,8 @@ static void add_warnings(struct strbuf *out, const struct subject *x)
     if (x->entry->stale.loose.count > 0)
         strbuf_addf(out, "It misses %d× latency.\n", LOOSE_SLOWDOWN);
     stale_add_lines(out, &x->entry->stale);
+    if (lost_errors_matter(&x->entry->lost))
+        strbuf_adds(out, "Its figures depend on " LOST_ERRORS_LACK "; " LOST_ERRORS_CURE ".\n");
     if (slower) {
         strbuf_addf(out, "%s%s\n", x->b->fails_lately ? "No release would get through now. " : "",
                     slower);
@@ -414,18 +428,25 @@ static void add_history_json(struct strbuf *out, const struct history *h)
     strbuf_addc(out, '}');
 }
 
-static void add_backtest_json(struct strbuf *out, const struct backtest *b)
+static void add_backtest_json(struct strbuf *out, const struct backtest *b,
+                              const struct lost_errors *lost)
 {
-    add_number(out, ",\"falseRollbacks\":{", "p", b->figures.false_rollbacks);
-    add_number(out, ",", "low", b->low);
-    add_number(out, ",", "high", b->high);
+    const struct share_range stops = lost->false_rollbacks;
+
+    add_number(out, ",\"falseRollbacks\":{", "p",
+               stops.depends ? (double)NAN : b->figures.false_rollbacks);
+    add_number(out, ",", "low", stops.depends ? stops.low : b->low);
+    add_number(out, ",", "high", stops.depends ? stops.high : b->high);
     strbuf_addf(out, ",\"atNight\":%s,\"byCause\":{", b->at_night ? "true" : "false");
     for (int i = 0; i < FAILED_CAUSES; i++)
         add_number(out, i ? "," : "", backtest_cause_name((enum whatif_cause)i), b->causes[i]);
     strbuf_adds(out, "},\"byHour\":[");
     for (int hour = 0; hour < 24; hour++)
         strbuf_addf(out, "%s%u", hour ? "," : "", b->by_hour[hour]);
-    add_number(out, "]},", "caught", b->figures.caught);
+    add_number(out, "]},", "caught", lost->caught.depends ? (double)NAN : b->figures.caught);
+    if (lost_errors_matter(lost))
+        add_text(out, "uncertain",
+                 "its figures depend on " LOST_ERRORS_LACK "; " LOST_ERRORS_CURE);
     advice_add_price_json(out, &b->price);
     add_number(out, ",", "promotedSeconds", b->figures.duration_s);
 }
@@ -434,6 +455,7 @@ static void add_verdict_json(struct strbuf *out, const struct subject *x)
 {
     static const char *const fine[] = {[VERDICT_TOO_SHORT] = "null",
                                        [VERDICT_FINE] = "true",
+                                       [VERDICT_UNCERTAIN] = "null",
                                        [VERDICT_STALE] = "null",
                                        [VERDICT_OVER] = "false"};
     const struct advice *safe = x->safe;
@@ -442,7 +464,7 @@ static void add_verdict_json(struct strbuf *out, const struct subject *x)
         add_history_json(out, x->setup->plan.model.history);
     strbuf_addf(out, ",\"fine\":%s,\"tooShort\":%s", fine[x->entry->verdict],
                 x->entry->verdict == VERDICT_TOO_SHORT ? "true" : "false");
-    add_backtest_json(out, x->b);
+    add_backtest_json(out, x->b, &x->entry->lost);
     first_errors_write_json(out, &x->b->first_errors, &x->setup->source);
     add_text(out, "flaw", x->entry->flaw);
     strbuf_adds(out, ",\"advice\":");
@@ -467,6 +489,8 @@ static void describe_for_report(struct strbuf *texts, const struct subject *x)
         !whatif_lacks_metric(&x->setup->source.canary.spec, &x->setup->metrics, true);
     struct strbuf *context = &texts[RESULT_CONTEXT];
 
+    if (lost_errors_matter(&x->entry->lost))
+        return; /* the report then shows the details */
     advice_add_comparison(&texts[RESULT_FIGURES], x->budget, x->b, shown, other, knows_latency);
     strbuf_adds(context, strbuf_str(&texts[RESULT_DETAILS]));
     add_night(context, x->b);
@@ -493,7 +517,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
         add_history(details, x->setup->plan.model.history, is_synthetic(x->setup));
     }
     if (x->entry->has_past && x->entry->canary.is_first) {
-        gains_describe(texts, x->setup->plan.model.history, x->b);
+        gains_describe(texts, x->setup->plan.model.history, x->b, &x->entry->lost);
         add_pods(&texts[RESULT_PODS], x);
     }
     if (x->entry->verdict == VERDICT_TOO_SHORT)

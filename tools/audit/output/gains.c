@@ -31,16 +31,18 @@ static void add_duration(struct strbuf *out, double seconds)
     strbuf_adds(out, seconds > 0 ? whatif_duration(text, sizeof text, seconds) : "never");
 }
 
-void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b)
+void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b,
+                    const struct lost_errors *lost)
 {
     backtest_add_count(&texts[RESULT_FAILED], failed_today(h));
     strbuf_adds(&texts[RESULT_FAILED], " → ");
     backtest_add_count(&texts[RESULT_FAILED],
               b->price.rollback_s > 0 ? failed_with_canary(b) : failed_today(h));
     add_duration(&texts[RESULT_UNDONE], b->price.rollback_s);
-    backtest_add_share(&texts[RESULT_CAUGHT], b->figures.caught);
+    lost_errors_add_share(&texts[RESULT_CAUGHT], b->figures.caught, lost->caught);
     add_duration(&texts[RESULT_TAKES], b->figures.duration_s);
-    backtest_add_share(&texts[RESULT_FALSE_ALARMS], b->figures.false_rollbacks);
+    lost_errors_add_share(&texts[RESULT_FALSE_ALARMS], b->figures.false_rollbacks,
+                          lost->false_rollbacks);
 }
 
 void gains_count(struct gain_totals *t, const struct history *h, const struct backtest *b)

@@ -16,7 +16,8 @@ void gains_count(struct gain_totals *t, const struct history *h, const struct ba
  * Write the table cells that show what a service would gain from a Canary, and at what cost.
  * `texts` is indexed by enum result_text.
  */
-void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b);
+void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b,
+                    const struct lost_errors *lost);
 
 /* Append one sentence that sums up what the services would gain from a Canary. */
 void gains_add_headline(struct strbuf *out, const struct audit *a);

@@ -49,9 +49,10 @@ static void add_counts(struct strbuf *out, const struct audit_totals *c)
                  {c->stale, "is stale", "are stale"},
                  {c->fine, any_misses ? "meets it" : "meets the objective",
                   any_misses ? "meet it" : "meet the objective"},
+                 {c->uncertain, "needs a newer history", "need a newer history"},
                  {c->too_short, "has less than a day of data", "have less than a day of data"},
                  {c->unmodelled, "could not be modelled", "could not be modelled"}};
-    const size_t all = c->over + c->stale + c->fine + c->too_short + c->unmodelled;
+    const size_t all = c->over + c->stale + c->fine + c->uncertain + c->too_short + c->unmodelled;
     size_t told = 0;
 
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
@@ -74,7 +75,7 @@ static void add_counts(struct strbuf *out, const struct audit_totals *c)
 
 static bool has_figures(const struct audit_totals *c)
 {
-    return c->fine + c->stale + c->over + c->too_short > 0;
+    return c->fine + c->stale + c->over + c->uncertain + c->too_short > 0;
 }
 
 static void add_objective(struct strbuf *out, const struct budget *b)
@@ -222,6 +223,7 @@ static void write_result(void *ctx, size_t rank, const struct audit_result *r)
 {
     static const char *const marks[] = {[VERDICT_TOO_SHORT] = "?",
                                         [VERDICT_FINE] = "✓",
+                                        [VERDICT_UNCERTAIN] = "?",
                                         [VERDICT_STALE] = "?",
                                         [VERDICT_OVER] = "✗"};
     struct table *t = ctx;
@@ -445,9 +447,9 @@ void audit_write_json(FILE *out, const struct audit *a)
     fprintf(out,
             ",\"budget\":{\"falseRollbacks\":%g,\"catchErrors\":%g,\"catchShare\":%g},"
             "\"fine\":%zu,\"overBudget\":%zu,\"tooShort\":%zu,\"notModelled\":%zu,\"stale\":%zu,"
-            "\"canaries\":[\n",
+            "\"uncertain\":%zu,\"canaries\":[\n",
             a->budget.false_rollbacks, a->budget.catch_errors, a->budget.catch_share, c.fine,
-            c.over, c.too_short, c.unmodelled, c.stale);
+            c.over, c.too_short, c.unmodelled, c.stale, c.uncertain);
     spool_each_result(a->spool, write_result_json, out);
     fputs("\n]}\n", out);
 }
