@@ -8,7 +8,8 @@ static bool measures_requests(const struct metric_spec *m)
 
 void empty_metric_add(struct empty_metric *e, const struct metric_spec *m, const struct answer *a)
 {
-    if (m->observe_only || (a->outcome != OUTCOME_OK && a->outcome != OUTCOME_NO_VALUE))
+    if (m->observe_only ||
+        (a->outcome != OUTCOME_OK && (a->outcome != OUTCOME_NO_VALUE || a->is_pending)))
         return;
     e->has_answers = true;
     if (measures_requests(m)) {

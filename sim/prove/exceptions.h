@@ -30,7 +30,8 @@
     X(CONFIG,       "config",       0,                                      "a changed ConfigMap or Secret") \
     X(REPLICAS,     "replicas",     0,                                      "scaling or lost old pods") \
     X(GUARD,        "guard",        0,                                      "a deploy that no admission policy blocks") \
-    X(EVENT_HOOKS,  "event-hooks",  0,                                      "the time of event webhooks")
+    X(EVENT_HOOKS,  "event-hooks",  0,                                      "the time of event webhooks") \
+    X(LATE_STORE,   "late-store",   0,                                      "a metric store that is behind")
 /* clang-format on */
 
 enum claim_exception {

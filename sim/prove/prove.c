@@ -79,6 +79,8 @@ static void make_claim(struct proof *p, struct graph *g, const struct claim_make
     g->left_out = 0;
     maker->make(&c);
     c.claim->exceptions |= exceptions_of(g->spec, g->left_out);
+    if (maker->unit == UNIT_MS && g->spec->analysis.metric_count > 0)
+        c.claim->exceptions |= EXCEPT(LATE_STORE);
     if (c.claim->verdict == CLAIM_BROKEN)
         c.claim->exceptions = 0;
     c.claim->over_budget = c.claim->budgeted && c.claim->value > c.most;

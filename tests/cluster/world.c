@@ -51,7 +51,7 @@ static void on_query(void *ctx, struct server_call *call)
     (void)ctx;
     query = query ? query : "";
     value = strcmp(query, "vector(1)") == 0 ? "1" : strstr(query, "-bad") ? "50" : "100";
-    if (strcmp(query, "vector(1)") != 0)
+    if (strcmp(query, "vector(1)") != 0 && strcmp(query, "vector(time())") != 0)
         say("query", query, strlen(query), false);
     strbuf_addf(&b,
                 "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[{"

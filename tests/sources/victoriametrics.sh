@@ -3,7 +3,7 @@
 command -v victoria-metrics >/dev/null || { echo "no victoria-metrics"; exit 77; }
 # shellcheck source=tests/sources/common.sh
 . "$(dirname "$0")/common.sh"
-victoria-metrics -storageDataPath="$dir/data" -httpListenAddr="127.0.0.1:$port" -search.latencyOffset=1ms >"$dir/server.log" 2>&1 &
+victoria-metrics -storageDataPath="$dir/data" -httpListenAddr="127.0.0.1:$port" >"$dir/server.log" 2>&1 &
 server=$!
 until_true curl -fs "$address/health"
 now=$(date +%s)
@@ -17,6 +17,8 @@ until_true sh -c "curl -fs '$address/api/v1/query?query=errors_total' | grep -q 
 
 template 'type: prometheus' 'sum(rate(errors_total[1m]))'
 expect 'a sum is one series' 1 10
+behind=$("$coalmine" metric "$dir/template.yaml" --canary "$dir/canary.yaml" -o json | jq '(.at | fromdate) - (.until | fromdate)')
+((behind > 0 && behind <= 30)) || { echo "FAILED the window ends ${behind}s before the query, not 30s" && failed=1; }
 template 'type: prometheus' 'rate(errors_total[1m])'
 expect 'a series for each pod is no answer' 4 'the query gives 2 series (pod=a and pod=b)'
 template 'type: prometheus' 'sum(rate(errors_total)) default 0'

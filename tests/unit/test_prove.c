@@ -252,7 +252,7 @@ START_TEST(a_claim_names_what_it_leaves_out)
     ck_assert_uint_eq(proof_claim(&proof, "max-weight")->exceptions, overruled | EXCEPT(PUSH));
     ck_assert_uint_eq(proof_claim(&proof, "gone-within")->exceptions,
                       overruled | EXCEPT(PUSH) | EXCEPT(COMMAND) | EXCEPT(CALLS) | EXCEPT(PODS) |
-                          EXCEPT(METRICS) | EXCEPT(FEW_REQUESTS));
+                          EXCEPT(METRICS) | EXCEPT(FEW_REQUESTS) | EXCEPT(LATE_STORE));
 }
 END_TEST
 

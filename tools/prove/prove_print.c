@@ -283,6 +283,8 @@ static void add_assumptions(struct strbuf *out, const struct proof_report *r)
         strbuf_addf(out, "%u fault%s at a time, such as a crash.\n", r->mishaps,
                     r->mishaps > 1 ? "s" : "");
     strbuf_adds(out, "  Times assume ready pods and no failed API call.\n");
+    if (all & EXCEPT(LATE_STORE))
+        strbuf_adds(out, "  They leave out a metric store's delay, such as VictoriaMetrics' 30s.\n");
     add_allowance(out, r);
     strbuf_adds(out, "  Not covered, unless a line names it: manual commands, a second deploy");
     strbuf_adds(out, all & unusual ? ", " : "");

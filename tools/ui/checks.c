@@ -282,7 +282,7 @@ static bool has_uncounted_bad_value(const struct outlook *o)
             continue;
         if (forgives && is_outside_bounds(m, c.value))
             return true;
-        if (o->waiting.what == FOR_LATE_DATA && is_beyond(m, c.value))
+        if (o->waiting.what == FOR_LATE_DATA && !m->judge.ignores_bounds && is_beyond(m, c.value))
             return true;
     }
     return false;

@@ -106,6 +106,13 @@ const char *provider_hide(const struct metric_provider *p, const char *text, str
 /* Send a request. NULL when the server answered, else the text of the failure. */
 const char *provider_perform(const struct http_client *http, struct http_request *req,
                              struct arena *arena, struct http_response *ret_response);
+/*
+ * Send one query, and leave its response to the caller, who releases it in any case. Returns NULL,
+ * or why there is no response.
+ */
+const char *provider_query_response(const struct metric_provider *p, const struct http_client *http,
+                                    const struct clock *clock, const char *query,
+                                    struct arena *arena, struct http_response *ret_response);
 /* Ask with `request`, page by page, and choose from all that `read` finds. */
 void provider_ask(const struct metric_provider *p, const struct http_client *http,
                   const struct clock *clock, const char *query, struct arena *arena,

@@ -4,6 +4,9 @@
  * Usually this process has taken the step. A new process has the time of the status, and its first
  * tick waits an interval from then. A step that only the routes show counts from when it is found.
  */
+#include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
+#include "adapters/base/time.h"
 #include "adapters/operator/ask/perform.h"
 #include "engine/least.h"
 #include "engine/pace.h"
@@ -121,6 +124,18 @@ int64_t step_time_newest_ms(struct op_tick *t)
     if (step->newest_ms == 0) /* keep it, because every save moves the time of the status */
         step->newest_ms = t->job->rollout->stored.transition_ms;
     return most(step->newest_ms, step->is_known ? step->began_ms + wall_ahead_ms(t) : 0);
+}
+
+int64_t step_time_first_ms(const struct op_tick *t)
+{
+    const struct status *s = &t->job->rollout->stored;
+    cJSON *record = release_record_parse(json_get(t->canary, "status"));
+    int64_t since_ms = 0;
+
+    if (!kube_time_parse(json_text(record, "trafficSince"), &since_ms))
+        since_ms = s->phase == PHASE_PROGRESSING ? s->condition_transition_ms : 0;
+    json_free(record);
+    return since_ms;
 }
 
 void step_time_store(struct op_tick *t)

@@ -1,0 +1,362 @@
+/*
+ * The operator against a store that answers for the past, as VictoriaMetrics does by default
+ * (adapters/operator/ask/late_store.c). A step shows in the store one scrape after it began.
+ */
+#include <check.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
+#include "tests/support/recorded_release.h"
+#include "tests/support/suite.h"
+#include "tests/support/user.h"
+
+#define SCRAPE_MS (7 * SECOND_MS)
+#define POD_START_MS (25 * SECOND_MS) /* as user.h says */
+#define WEIGHTS "    stepWeights: [25, 50]\n"
+#define LATE_WORDS "it waits for the newest data of a metric to arrive"
+
+struct plan {
+    const char *strategy;
+    const char *member; /* of the status, which has the value `last` at the last step */
+    int64_t last;
+    const char *annotation, *value; /* or NULL */
+    const char *provider;           /* NULL = istio */
+};
+static const struct plan by_weight = {WEIGHTS, "canaryWeight", .last = 50};
+static const struct plan in_place = {WEIGHTS, "canaryWeight", 50, "in-place", "true", "kubernetes"};
+static const struct plan plans[] = {
+    {WEIGHTS, "canaryWeight", .last = 50},
+    {WEIGHTS, "canaryWeight", 100, "watch", "30s", NULL},
+    {WEIGHTS, "canaryWeight", 50, "judge.request-success-rate", "consecutive n=2", NULL},
+    {WEIGHTS, "canaryWeight", 50, "weight-by", "pods", "kubernetes"},
+    {"    iterations: 3\n", "iterations", .last = 4},
+    {"    iterations: 3\n    match: [{headers: {x: {exact: z}}}]\n", "iterations", .last = 3},
+};
+
+static struct store {
+    ms_t delay_ms;
+    int time_status; /* of its answer to vector(time()); 0 = 200 */
+    bool breaks;     /* the version fails 30% of its requests at its last step */
+    bool is_silent;  /* the version has no series */
+} store;
+static struct plan plan;
+static struct http_client web;
+/* Wall times: the first step, the last step, and the last query for the metric. */
+static int64_t first_ms, last_ms, checked_ms;
+static int time_queries;
+
+static int64_t wall_ms(void)
+{
+    return w.start_ms + w.now_ms;
+}
+
+static const cJSON *status(void)
+{
+    return json_get(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"), "status");
+}
+
+static bool has_phase(const char *name, const char *phase)
+{
+    return strcmp(opworld_status(&w, name, "phase"), phase) == 0;
+}
+
+/* The first check of a step finds the step's time in the status. */
+static void note_steps(void)
+{
+    const bool starts_pods = plan.annotation && strcmp(plan.annotation, "in-place") == 0;
+    const int64_t at_ms = json_time(status(), "lastTransitionTime") + starts_pods * POD_START_MS;
+
+    first_ms = first_ms ? first_ms : at_ms;
+    if (last_ms == 0 && json_int(status(), plan.member, 0) == plan.last)
+        last_ms = at_ms;
+    checked_ms = wall_ms();
+}
+
+static bool shows(int64_t step_ms)
+{
+    return step_ms > 0 && wall_ms() - store.delay_ms >= step_ms + SCRAPE_MS;
+}
+
+static int respond(struct http_response *ret, int code, const double *value)
+{
+    struct strbuf body = STRBUF_INIT;
+    int rc;
+
+    strbuf_adds(&body, "{\"data\":{\"result\":[");
+    if (value)
+        strbuf_addf(&body, "{\"value\":[%lld,\"%.3f\"]}", (long long)wall_ms() / 1000, *value);
+    strbuf_adds(&body, "]}}");
+    memset(ret, 0, sizeof *ret);
+    rc = http_response_fill(ret, code, NULL, 0, strbuf_str(&body), body.len);
+    strbuf_release(&body);
+    return rc;
+}
+
+/* Answer the queries about podinfo. Those about other Canaries always pass. */
+static int late_store(void *self, const struct http_request *req, struct http_response *ret)
+{
+    if (strstr(req->url, "query=vector%28time")) {
+        time_queries++;
+        return respond(ret, store.time_status ? store.time_status : 200,
+                       &(double){(double)(wall_ms() - store.delay_ms) / 1000});
+    }
+    if (!strstr(req->url, "/api/v1/query") || !strstr(req->url, "podinfo") ||
+        strstr(req->url, "-primary") || !has_phase("podinfo", "Progressing"))
+        return web.perform(self, req, ret);
+    note_steps();
+    if (store.is_silent || !shows(first_ms))
+        return respond(ret, 200, NULL);
+    return respond(ret, 200, &(double){store.breaks && shows(last_ms) ? 70 : 100});
+}
+
+static void prepare(struct plan p, struct store s)
+{
+    plan = p;
+    store = s;
+    first_ms = last_ms = checked_ms = time_queries = 0;
+    web = w.web;
+    w.web.perform = late_store;
+    w.metric = 100;
+    w.hooks_allow = true;
+    opworld_install(&w, plan.provider ? plan.provider : "istio", plan.strategy);
+    opworld_patch(&w, USER_TARGET, "{\"spec\":{\"replicas\":4}}");
+    opworld_patch(&w, USER_CANARY, "{\"spec\":{\"analysis\":{\"interval\":\"30s\"}}}");
+    if (plan.annotation)
+        opworld_annotate(&w, plan.annotation, plan.value);
+}
+
+static void deploy(void)
+{
+    opworld_run_for(&w, 3 * MINUTE_MS);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+}
+
+static void expect_phase(const char *phase)
+{
+    ck_assert_msg(has_phase("podinfo", phase), "not %s: %.3000s", phase, strbuf_str(&w.log));
+}
+
+/* Run a release to its end. Returns the seconds from its last step to its last check. */
+static int64_t release_ends(const char *phase)
+{
+    deploy();
+    opworld_run_for(&w, 20 * MINUTE_MS);
+    expect_phase(phase);
+    return (checked_ms - last_ms) / SECOND_MS;
+}
+
+static const struct store usual = {.delay_ms = 30 * SECOND_MS};
+static const struct store usual_and_bad = {.delay_ms = 30 * SECOND_MS, .breaks = true};
+
+/* ---- the last step ---- */
+
+START_TEST(a_version_that_breaks_at_its_last_step_is_rolled_back)
+{
+    prepare(plans[_i], usual_and_bad);
+    release_ends("Failed");
+    ck_assert(opworld_events_hold(&w, "success rate 70.00% < 99%"));
+}
+END_TEST
+
+START_TEST(a_healthy_version_is_promoted_one_check_later)
+{
+    prepare(plans[_i], usual);
+    ck_assert_int_eq(release_ends("Succeeded"), 60);
+    ck_assert(!opworld_events_hold(&w, "no values found"));
+}
+END_TEST
+
+static const struct pace {
+    const char *interval;
+    ms_t delay_s;
+    int64_t last_step_s;
+} paces[] = {
+    {"10s", 30, 40}, {"1m", 30, 120}, {"1m", 15, 60},   {"75s", 30, 75},
+    {"30s", 0, 30},  {"10s", 1, 10},  {"1m", 300, 360},
+};
+
+START_TEST(the_last_step_lasts_until_the_store_has_seen_most_of_an_interval)
+{
+    struct strbuf patch = STRBUF_INIT;
+
+    prepare(by_weight, (struct store){.delay_ms = paces[_i].delay_s * SECOND_MS});
+    strbuf_addf(&patch,
+                "{\"spec\":{\"progressDeadlineSeconds\":20,"
+                "\"analysis\":{\"threshold\":1,\"interval\":\"%s\"}}}",
+                paces[_i].interval);
+    opworld_patch(&w, USER_CANARY, strbuf_str(&patch));
+    strbuf_release(&patch);
+    ck_assert_int_eq(release_ends("Succeeded"), paces[_i].last_step_s);
+}
+END_TEST
+
+START_TEST(a_failing_value_counts_at_once)
+{
+    prepare(by_weight, (struct store){.delay_ms = 20 * SECOND_MS, .breaks = true});
+    ck_assert_int_eq(release_ends("Failed"), 60); /* two checks */
+}
+END_TEST
+
+START_TEST(a_version_without_series_is_still_rolled_back)
+{
+    prepare(by_weight, (struct store){.delay_ms = 30 * SECOND_MS, .is_silent = true});
+    release_ends("Failed");
+    ck_assert_int_eq((checked_ms - first_ms) / SECOND_MS, 90); /* one wait, and two checks */
+}
+END_TEST
+
+/* ---- stores that do not tell ---- */
+
+START_TEST(a_store_that_refuses_the_question_holds_nothing)
+{
+    prepare(by_weight, (struct store){.time_status = _i ? 400 : 403});
+    ck_assert_int_eq(release_ends("Succeeded"), 30);
+}
+END_TEST
+
+START_TEST(a_busy_store_is_assumed_to_be_30_seconds_behind)
+{
+    struct store busy = _i ? usual_and_bad : usual;
+
+    busy.time_status = _i ? 429 : 503;
+    prepare(by_weight, busy);
+    ck_assert_int_eq(release_ends(_i ? "Failed" : "Succeeded"), _i ? 90 : 60);
+    ck_assert(opworld_events_hold(&w, "its store did not say how late it is"));
+}
+END_TEST
+
+START_TEST(without_the_deviation_the_store_is_not_asked_and_the_version_is_promoted)
+{
+    w.options.deviations =
+        _i ? PROFILE_FLAGGER_1_44 : deviations_without(DEVIATIONS_ALL, DEV_NEWEST_WINDOW);
+    prepare(by_weight, usual_and_bad);
+    release_ends("Succeeded");
+    ck_assert_int_eq(time_queries, 0);
+}
+END_TEST
+
+/* ---- what may happen during the wait ---- */
+
+/* The operator restarts every 20 seconds, which is less than the wait and than an interval. */
+START_TEST(restarts_neither_end_the_wait_nor_make_it_endless)
+{
+    prepare(by_weight, (struct store){.delay_ms = 90 * SECOND_MS, .breaks = _i});
+    deploy();
+    for (int i = 0; i < 45; i++)
+        opworld_run_for(&w, 20 * SECOND_MS);
+    expect_phase(_i ? "Failed" : "Succeeded");
+    ck_assert_int_ge((checked_ms - last_ms) / SECOND_MS, 90 + 22);
+}
+END_TEST
+
+static void add_partner(void)
+{
+    opworld_add_rival(&w);
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/other",
+                  "{\"metadata\":{\"annotations\":{\"coalmine.dev/group\":\"shop\"}},"
+                  "\"spec\":{\"service\":{\"name\":null},\"analysis\":{\"interval\":\"30s\","
+                  "\"stepWeight\":null,\"maxWeight\":null,\"iterations\":null,"
+                  "\"stepWeights\":[25,50],\"metrics\":null}}}");
+    opworld_annotate(&w, "group", "shop");
+}
+
+/* The partner has no metric, so only its group makes it wait. */
+START_TEST(a_group_waits_for_the_store_of_one_member)
+{
+    prepare(by_weight, _i ? usual_and_bad : usual);
+    add_partner();
+    deploy();
+    opworld_set_image(&w, "other", "other:2");
+    opworld_run_for(&w, 15 * MINUTE_MS);
+    expect_phase(_i ? "Failed" : "Succeeded");
+    ck_assert(has_phase("other", _i ? "Failed" : "Succeeded"));
+    ck_assert(opworld_events_hold(&w, "enough of the last step"));
+}
+END_TEST
+
+static void deploy_as_user(void)
+{
+    user_waits(3 * MINUTE_MS);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+}
+
+static void deploy_and_wait(void)
+{
+    deploy_as_user();
+    user_waits(15 * MINUTE_MS);
+}
+
+/* The step is stored before its pods start, and only they get its traffic. */
+START_TEST(in_place_the_last_step_counts_from_its_pods)
+{
+    prepare(in_place, _i ? usual_and_bad : usual);
+    user_acts(&w, deploy_and_wait);
+    expect_phase(_i ? "Failed" : "Succeeded");
+    ck_assert_int_ge((checked_ms - last_ms) / SECOND_MS, 30 + 22);
+}
+END_TEST
+
+static const char *command;
+
+static void send_command_during_the_wait(void)
+{
+    deploy_as_user();
+    user_awaits(LATE_WORDS);
+    ck_assert_msg(!strstr(user_status(), "no series"), "%s", user_status());
+    while (last_ms == 0)
+        user_waits(SECOND_MS);
+    user_waits(SECOND_MS);
+    ck_assert_msg(strstr(user_status(), LATE_WORDS) && strstr(user_status(), "is 4m behind"), "%s",
+                  user_status());
+    user_sends("podinfo", command);
+    user_waits(35 * SECOND_MS);
+    ck_assert(!has_phase("podinfo", "Progressing"));
+    user_waits(5 * MINUTE_MS);
+}
+
+START_TEST(status_shows_the_wait_and_a_command_ends_it)
+{
+    command = _i ? "abort" : "promote";
+    prepare(by_weight, (struct store){.delay_ms = 4 * MINUTE_MS});
+    user_acts(&w, send_command_during_the_wait);
+    expect_phase(_i ? "Failed" : "Succeeded");
+}
+END_TEST
+
+START_TEST(the_flight_record_replays_the_wait)
+{
+    char error[200];
+
+    start_recording((struct flight_options){0});
+    prepare(by_weight, usual_and_bad);
+    release_ends("Failed");
+    stop_recording();
+    ck_assert_int_eq(decide_again(error, sizeof error), 0);
+    ck_assert_uint_eq(recorded_replay.different, 0);
+    ck_assert(strstr(strbuf_str(&recorded_replay.events), "30s behind"));
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("operator", .setup = recorded_setup, .teardown = recorded_teardown, .timeout_s = 120),
+    TEST_EACH(a_version_that_breaks_at_its_last_step_is_rolled_back, plans),
+    TEST_EACH(a_healthy_version_is_promoted_one_check_later, plans),
+    TEST_EACH(the_last_step_lasts_until_the_store_has_seen_most_of_an_interval, paces),
+    TEST(a_failing_value_counts_at_once),
+    TEST(a_version_without_series_is_still_rolled_back),
+    TEST_TIMES(a_store_that_refuses_the_question_holds_nothing, 2),
+    TEST_TIMES(a_busy_store_is_assumed_to_be_30_seconds_behind, 2),
+    TEST_TIMES(without_the_deviation_the_store_is_not_asked_and_the_version_is_promoted, 2),
+    TEST_TIMES(restarts_neither_end_the_wait_nor_make_it_endless, 2),
+    TEST_TIMES(a_group_waits_for_the_store_of_one_member, 2),
+    TEST_TIMES(in_place_the_last_step_counts_from_its_pods, 2),
+    TEST_TIMES(status_shows_the_wait_and_a_command_ends_it, 2),
+    TEST(the_flight_record_replays_the_wait),
+};
+
+int main(void)
+{
+    return suite_run("late store", tests, COUNT(tests));
+}
