@@ -6,9 +6,9 @@
 rollout() { sed "${1-}" "$root/docs/migrate/rollout.yaml" >r.yaml; } # [SED-SCRIPT]
 error_rate='s/code!~/code=~/; s/>= 0.99/<= 0.01/'
 is_not_tested() { # WHY
-    exits 0 "$coalmine" test --argo r.yaml
+    exits 1 "$coalmine" test --argo r.yaml
     says "not tested, because $1"
-    exits 1 "$coalmine" test --argo --require-expect -o json r.yaml
+    exits 1 "$coalmine" test --argo -o json r.yaml
     equals "$(jq -c '[.cases[0].releases[]] | unique' "$out")" '[null]'
 }
 
@@ -86,10 +86,12 @@ test_an_error_concerns_only_the_rollouts_that_use_the_template() {
 
 test_a_lost_metric_may_stop_what_the_others_miss() {
     rollout 's/5\.\./4../; s/^  metrics:/&\n    - {name: smoke, successCondition: result, provider: {web: {url: "http:\/\/shop-canary\/"}}}/'
-    exits 0 "$coalmine" test --argo r.yaml
+    exits 1 "$coalmine" test --argo r.yaml
     says 'errors not evaluated, because metric smoke was not converted'
     does_not_say 'misses'
-    exits 1 "$coalmine" test --argo --require-expect r.yaml
+    grep -o '# coalmine: .*' "$out" | cat - r.yaml >accepted.yaml
+    exits 0 "$coalmine" test --argo accepted.yaml
+    says '1 excused'
 }
 
 test_what_only_the_canary_would_stop_is_not_judged() {
@@ -98,7 +100,7 @@ test_what_only_the_canary_would_stop_is_not_judged() {
     rollout 's/service="{{args.service}}"/app="shop"/'
     is_not_tested 'its queries do not single out'
     rollout 's/service="{{args.service}}"/namespace="prod"/'
-    exits 0 "$coalmine" test --argo r.yaml
+    exits 1 "$coalmine" test --argo r.yaml
     says 'not tested, because its queries do not single out the new version under Argo [CM905]; '
     does_not_say 'not evaluated'
     does_not_say 'healthy service'

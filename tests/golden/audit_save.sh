@@ -164,7 +164,7 @@ test_a_narrowed_query_fails_with_the_incident_as_it_does_without() {
     tests 1
     says 'warning: only metric errors stops the release'
     exits 1 "$coalmine" test --require-expect deploy tests/outage-healthy.yaml
-    exits 0 "$coalmine" test tests
+    exits 1 "$coalmine" test tests
     says 'warning: only metric errors stops the release'
 }
 
@@ -174,7 +174,6 @@ test_too_few_requests_are_no_stated_cause() {
     echo '{canary: ../deploy, model: {requests: 1, versions: {v2: {errors: 5%}}}, expect: {phase: Failed}}' >tests/few.yaml
     tests 1
     says 'warning: no value broke a bound, but request-success-rate had too few requests'
-    exits 0 "$coalmine" test tests
     sed -i 's/phase: Failed/&, events: [\/^Wait for more requests\/]/' tests/few.yaml
     tests 0
 }

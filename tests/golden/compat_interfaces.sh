@@ -93,7 +93,7 @@ tar -C "$work" -xzf $stored/scenarios-1.tar.gz
 # One expected the alert of a closed gate at every tick: alert-once.
 sed -i 's/\(is waiting for approval., count:\) 3/\1 1/' "$work/scenarios/strategies/gate-traffic.yaml"
 (cd "$work" && "$coalmine" test scenarios --comply hold-unreadable --comply users-follow-pods) >"$work/test" 2>&1 || fail "scenarios: $(head -n 30 "$work/test")"
-grep -q '^185 scenarios, .* 185 passed' "$work/test" || fail "scenarios: $(tail -n 1 "$work/test")"
+grep -q '^185 scenarios, 3 Canaries, .* 188 passed' "$work/test" || fail "scenarios: $(tail -n 1 "$work/test")"
 
 # Two versions of one Canary, side by side.
 mkdir "$work/two"

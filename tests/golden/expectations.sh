@@ -44,10 +44,9 @@ test_a_slow_canary_without_a_scenario_is_simulated_to_its_end() {
     says 'Promotion completed!'
 }
 
-reported() { # TEXT: the scenario passes with this note, and fails --require-expect
-    exits 0 "$coalmine" test s.yaml
-    says "$1"
-    exits 1 "$coalmine" test --require-expect s.yaml
+reported() { # TEXT: the scenario is not tested, for this reason
+    exits 1 "$coalmine" test s.yaml
+    says '?      s.yaml'
     says "$1"
 }
 passes() { # LINE...
@@ -56,9 +55,10 @@ passes() { # LINE...
 }
 
 test_a_release_that_the_limit_cuts_off_is_reported() {
-    interval=30m scenario 'expect: {never: {phase: Succeeded}}'
+    scenario 'expect: {never: {phase: Succeeded}}'
+    sed -i 's/stepWeights: .*/iterations: 1100/' s.yaml # the default limit allows 1,000 intervals
     reported 'the run ended while the release was still advancing'
-    echo 'limit: 6h' >>s.yaml
+    echo 'limit: 24h' >>s.yaml
     exits 1 "$coalmine" test s.yaml
     says 'phase was Succeeded'
     interval=30m passes 'until: 2h' 'expect: {never: {phase: Succeeded}}'

@@ -89,9 +89,10 @@ test_a_run_that_is_cut_off_says_so() {
     told 'cut off at its limit of 3m' 'limit: 3m'
     quiet 'until: 3m'
     scenario ''
-    sed -i 's/{interval: 1m/{interval: 1h/; s/^expect.*/expect: {phase: Succeeded}/' s.yaml
+    sed -i 's/^expect.*/expect: {phase: Succeeded}/' s.yaml
+    echo 'timeline: [{at: 0s, deploy: v2}, {at: 2m, command: pause}]' >>s.yaml
     exits 1 "$coalmine" test s.yaml
-    says 'cut off at its limit of 2h'
+    says 'cut off at its limit of 2h2m'
 }
 
 test_an_expected_wait_at_a_gate_needs_no_later_limit() {
@@ -128,7 +129,7 @@ test_a_note_has_one_severity_and_names_its_file_once() {
     exits 0 "$coalmine" test s.yaml
     grep -q '^warning: s.yaml:1: the values of request-duration are read as milliseconds' "$out"
     scenario 'metrics: {request-success-rate: 101}'
-    exits 0 "$coalmine" test s.yaml
+    exits 1 "$coalmine" test s.yaml
     grep -q '^s.yaml: warning: request-success-rate was 101' "$out"
     scenario 'expect: {maxWeight: 100}'
     sed -i '$d' s.yaml

@@ -35,11 +35,10 @@ is_named_everywhere() { # TEXT: for the folder deploy
         grep -qF "$1" "$out"
     done
     for format in text tap junit json; do
-        exits 0 "$coalmine" test -o $format deploy
+        exits 1 "$coalmine" test -o $format deploy
         grep -qF "$1" "$out"
     done
     equals "$(jq -c '[.passed, (.cases, .omitted | length)]' "$out")" '[1,1,1]'
-    exits 1 "$coalmine" test --require-expect deploy
     exits 0 "$coalmine" diff deploy deploy --runs 1
     equals "$(grep -c '^> Not compared: .*deploy/' "$out")" 1
     does_not_say unchanged
@@ -120,7 +119,7 @@ test_a_patch_behind_scenarios_is_named_once() {
     scenario tests/more/b.yaml 'canary: ../../deploy/canary.yaml'
     for words in {test,check,simulate}' tests' 'test tests ./deploy'; do
         # shellcheck disable=SC2086 # words are wanted
-        exits 0 "$coalmine" $words
+        exits "$([[ $words == test* ]] && echo 1 || echo 0)" "$coalmine" $words
         equals "$(cat "$out" "$err" | grep -c 'patch is left out')" 1
     done
 }
@@ -141,7 +140,7 @@ test_suppressions_also_suit_the_step_that_renders() {
     exits 0 "$coalmine" check - <"$base"
     exits 0 "$coalmine" test --require-expect deploy
     put .coalmine.yaml 'exclude: [deploy/web/**]'
-    exits 0 "$coalmine" test deploy
+    exits 1 "$coalmine" test deploy
     does_not_say helm
 }
 
@@ -273,7 +272,7 @@ test_overlays_share_the_template_of_their_base() {
     scenario s.yaml 'canary: {from: ., name: qa/podinfo}'
     exits 0 "$coalmine" test --require-expect .
     says 'dev/podinfo: promotes a healthy release; stops 50% errors'
-    exits 0 "$coalmine" test dev
+    exits 1 "$coalmine" test dev
     says 'kustomize build dev | coalmine test -'
 }
 

@@ -37,7 +37,7 @@ for names in 'Error-Rate ratio' 'ratio success' 'v4-availability ratio'; do
 done
 for name in ratio not-found-errors; do
     edit "s/5\.\./404/; s/name: success/name: $name/g"
-    expect 0 "note: metric $name reads the status, but does not count a 500" test edited.yaml
+    expect 1 "note: metric $name reads the status, but does not count a 500" test edited.yaml
 done
 # All but the 404s are counted, in all buckets. That is 100 % of a healthy release, whatever its latency.
 edit 's/!~"5.."/!="404"/; s/http_requests_total/http_request_duration_seconds_bucket/; s/name: success/name: not-found/g; s/min: 99/max: 5/'
@@ -46,7 +46,7 @@ expect 0 '✗ not-found 100' simulate edited.yaml
 expect 1 CM430 check edited.yaml --fail-on warning
 expect 3 'Mistake: metric not-found' sweep edited.yaml --runs 5
 sed -i 's/^    100 \* /    100 - 100 * /' edited.yaml
-expect 0 'promotes a healthy release' test edited.yaml
+expect 1 'promotes a healthy release; .* misses 50% errors' test edited.yaml
 expect 0 'no findings' check edited.yaml
 edit '/name: success, templateRef/{s/success,/m1,/p; s/m1/m2/p; s/m2/m3/p; s/m3/m4/p; s/m4/m5/p; s/m5/m6/p; s/m6/m7/p; s/m7/m8/p; s/m8/m9/p; s/m9/m10/}'
 expect 3 'more than 9' sweep edited.yaml
@@ -68,9 +68,8 @@ edit 's/max: 500/max: 2/' # more likely seconds than a very fast service
 expect 0 'left out: its value .* assumed latency' test edited.yaml
 expect 1 'healthy releases are rolled back too' mutate edited.yaml --runs 50
 edit '/request-duration/d; /^---/,$d'
-expect 0 '0 passed, .* 1 not tested' test edited.yaml
-expect 0 '<skipped' test edited.yaml -o junit
-expect 1 'not tested' test edited.yaml --require-expect
+expect 1 '0 passed, .* 1 not tested' test edited.yaml
+expect 1 '<failure message="not tested' test edited.yaml -o junit
 edit 's|namespace: prod}|namespace: prod, annotations: {coalmine.dev/step-lengths: 25=manual}}|
       s|    metrics:|    webhooks: [{name: stop, type: rollback, url: "http://gate.test/"}]\n&|'
 expect 0 'promotes a healthy release' test edited.yaml
@@ -97,7 +96,7 @@ done
 cp cart.yaml deploy/
 printf 'canary: {from: ../deploy, name: shop}\nmodel: {requests: 20, versions: {v2: {errors: 5%%}}}\nexpect: {phase: Failed}\n' >tests/bad.yaml
 cp tests/bad.yaml tests/again.yaml
-expect 0 '2 scenarios, 1 Canary, .* 3 passed' test deploy tests
+expect 0 '2 scenarios, 2 Canaries, .* 4 passed' test deploy tests
 [ "$("$coalmine" explain deploy tests -o json | jq 'map(select(.profile == "default")) | length')" = 2 ] || { echo 'FAILED: each Canary once'; failed=1; }
 sed -i 's/name: shop/name: shpo/' tests/again.yaml
 expect 3 'did you mean shop' test tests/again.yaml

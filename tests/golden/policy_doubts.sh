@@ -39,18 +39,18 @@ finds() { # RULES: the findings about queries
 
 test_another_workload_is_not_judged_but_may_be_a_dependency() {
     policy errors 'max: 1' "$(errors 'pod=~"checkout-.*"')"
-    tested 0 'pod=~"checkout-.*" selects neither version'
+    tested 1 'pod=~"checkout-.*" selects neither version'
     says 'not tested'
     finds CM421
     exits 3 "$coalmine" sweep app --runs 5
     says 'metric errors is not modelled'
     policy theirs 'max: 1' "$(errors 'pod=~"checkout-.*"')" errors 'max: 1' "$(errors "$new")"
-    tested 0 'stops 50% errors' --require-expect
+    tested 0 'stops 50% errors'
     finds ''
 }
 test_the_selector_of_the_deployment_removes_a_doubt() {
     policy errors 'max: 1' "$(errors 'app="store"')"
-    tested 0 'app="store" may not single out the new version'
+    tested 1 'app="store" may not single out the new version'
     echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: shop, namespace: prod},
       spec: {selector: {matchLabels: {app: store}}, template: {metadata: {labels: {app: store}}}}}' >app/deployment.yaml
     tested 0 'stops 50% errors'
@@ -64,35 +64,35 @@ test_a_label_that_the_primary_copies_is_doubted() {
     for matchers in 'app="shop"' 'destination_app="shop"' 'track="canary"' 'app="shop", track="canary"'; do
         policy errors 'max: 1' "$(errors "$matchers")"
         deployment 'app.kubernetes.io/name: shop' 'app: shop, track: canary'
-        tested 1 "is a label that the primary's pods get too" --require-expect
+        tested 1 "is a label that the primary's pods get too"
     done
     policy errors 'max: 1' "$(errors 'app_kubernetes_io_name="shop"')"
     deployment 'app.kubernetes.io/name: shop, app: shop' 'track: canary'
-    tested 1 "is a label that the primary's pods get too" --require-expect
+    tested 1 "is a label that the primary's pods get too"
     for matchers in 'app_kubernetes_io_name="shop"' "app=\"shop\", $new" 'version="v2"' 'app="shop", version="v2"'; do
         policy errors 'max: 1' "$(errors "$matchers")"
         deployment 'app.kubernetes.io/name: shop' 'app: shop, version: v2'
-        tested 0 'stops 50% errors' --require-expect
+        tested 0 'stops 50% errors'
     done
     policy errors 'max: 1' "$(errors 'app="shop"')"
     deployment 'app.kubernetes.io/name: shop' 'app: shop'
     series 'app: [shop, shop-primary], code: []' # the scrape fills app from the other label
-    tested 0 'stops 50% errors' --require-expect
+    tested 0 'stops 50% errors'
 }
 test_a_total_of_any_service_is_doubted() {
     local failures query
     failures="100 * ($(requests "$new, code=~\"5..\"") or vector(0))"
     policy errors 'max: 1' "$failures / $(requests 'namespace="prod"')"
-    tested 1 'the total of http_requests_total may count other services too' --require-expect
+    tested 1 'the total of http_requests_total may count other services too'
     for query in "$failures / $(requests 'pod=~"shop-.*"')" \
         "$(errors 'namespace="prod", pod!~".*-primary-.*"')" \
         "$(errors "$new") - $(errors 'namespace="prod"')"; do
         policy errors 'max: 1' "$query"
-        tested 0 'stops 50% errors' --require-expect
+        tested 0 'stops 50% errors'
     done
     policy errors 'max: 1' "$failures / $(requests 'namespace="prod"')"
     sed -i s/prod/shop/g app/*.yaml
-    tested 0 'stops 50% errors' --require-expect
+    tested 0 'stops 50% errors'
 }
 test_a_namespace_that_the_scrape_renamed_selects_nothing() {
     policy errors 'max: 1' "$(errors 'namespace="prod", ingress="shop", canary!=""')"
@@ -108,14 +108,14 @@ test_a_query_of_probes_is_doubted() {
     local matcher
     for matcher in 'path="/healthz"' 'path=~"/healthz|/actuator/.*"'; do
         policy errors 'max: 1' "$(errors "$new, $matcher")"
-        tested 1 "$matcher selects only probes" --require-expect
+        tested 1 "$matcher selects only probes"
     done
     for matcher in 'path!="/healthz"' 'path=~"/healthz|/cart"' 'path="/health/plans"' 'endpoint="metrics"' 'metrics_path="/metrics"'; do
         policy errors 'max: 1' "$(errors "$new, $matcher")"
-        tested 0 'stops 50% errors' --require-expect
+        tested 0 'stops 50% errors'
     done
     policy errors 'max: 1' "$(errors "$new")" probe-errors 'max: 1' "$(errors "$new, path=\"/healthz\"")"
-    tested 0 'stops 50% errors' --require-expect
+    tested 0 'stops 50% errors'
 }
 loaded() { # STRATEGY COMMAND
     policy errors 'max: 1' "$(errors "$new, path!=\"/healthz\"")"
@@ -124,14 +124,13 @@ loaded() { # STRATEGY COMMAND
 test_a_load_test_of_a_probe_tests_nothing_in_blue_green() {
     local hey='hey -z 1m -q 10 -c 2 http://shop-canary.prod'
     loaded 'iterations: 5' "$hey/healthz"
-    tested 0 'not tested, because its load test calls only a probe'
-    tested 1 'calls only a probe' --require-expect
+    tested 1 'not tested, because its load test calls only a probe'
     loaded 'iterations: 5' "$hey"
-    tested 0 'stops 50% errors' --require-expect
+    tested 0 'stops 50% errors'
     loaded 'iterations: 5' "$hey/healthz ; $hey/cart"
-    tested 0 'stops 50% errors' --require-expect
+    tested 0 'stops 50% errors'
     loaded 'stepWeights: [10, 50]' "$hey/healthz"
-    tested 0 'stops 50% errors' --require-expect
+    tested 0 'stops 50% errors'
 }
 test_a_doubt_does_not_hide_a_certain_mistake() {
     policy errors 'max: 1' "$(errors 'job="shop"' 'code=~"4.."')"
@@ -139,19 +138,18 @@ test_a_doubt_does_not_hide_a_certain_mistake() {
 }
 test_each_claim_has_its_own_doubt() {
     policy errors 'max: 1' 'workload:errors:ratio1m' latency 'max: 0.5' "$(latency "$new")"
-    tested 0 'stops 10x latency; errors not evaluated, because metric errors'
-    tested 1 '--require-expect needs' --require-expect
+    tested 1 'stops 10x latency; errors not evaluated, because metric errors'
     policy errors 'max: 1' "$(errors "$new")" latency 'max: 0.001' "$(latency "$new")" # no latency is assumed to be so low
-    tested 0 'stops 50% errors and 5% errors; latency not evaluated' --require-expect
+    tested 0 'stops 50% errors and 5% errors; latency not evaluated'
 }
 test_a_failed_query_stops_nothing() {
     policy share 'max: 2' "sum by (code) (rate(http_requests_total{$new}[1m])) / sum by (code) (rate(http_requests_total{$new}[1m]))"
-    tested 0 'errors not evaluated, because metric share cannot be read'
+    tested 1 'errors not evaluated, because metric share cannot be read'
     finds CM419
 }
 test_listed_statuses_are_real() {
     policy success 'min: 99' "$(errors "$new" 'status="completed"')"
-    tested 0 'not tested'
+    tested 1 'not tested'
     series 'pod: [], status: [completed, failed]'
     tested 0 'stops 50% errors'
     policy errors 'max: 1' "$(errors "$new" 'status="5XX"')"
@@ -164,11 +162,11 @@ test_listed_statuses_are_real() {
 }
 test_an_unknown_word_for_success_is_not_judged() {
     policy errors 'max: 0.01' "($(requests "$new, status=\"failed\"") or vector(0)) / $(requests "$new, status=~\"paid|failed\"")"
-    tested 0 'has a status that is not known'
+    tested 1 'has a status that is not known'
 }
 test_a_namespace_is_foreign_only_if_the_files_name_another() {
     policy errors 'max: 1' "$(errors "$new, namespace=\"eu\"")"
-    tested 0 "is not the Canary's namespace"
+    tested 1 "is not the Canary's namespace"
     sed -i 's/, namespace: prod//' app/*.yaml
     tested 0 'stops 50% errors'
     echo "{canary: {provider: istio, analysis: {stepWeight: 50, metrics: [{name: errors, interval: 1m, thresholdRange: {max: 1},
@@ -181,7 +179,7 @@ test_each_run_evaluates_the_text_that_its_profile_sends() {
     tested 1 '[CM417]' --profile flagger-1.44
     echo '{canary: {from: app, name: shop}, model: {requests: 100, versions: {v2: {errors: 50%}}},
       runs: [{profile: default, expect: {phase: Failed}}, {profile: flagger-1.44, expect: {phase: Succeeded}}]}' >both.yaml
-    tested 0 '1 passed' both.yaml
+    tested 0 '2 passed' both.yaml
 }
 test_istio_writes_numbers() {
     policy ratio 'max: 1' "$(counter=istio_requests_total errors 'destination_workload="shop"' 'response_code="5xx"')"
@@ -199,14 +197,15 @@ test_a_proxy_has_its_own_label_for_the_status() {
 }
 test_a_metric_for_refused_logins_need_not_see_errors() {
     policy auth-failures 'max: 5' "$(errors "$new" 'code=~"401|403"')"
-    tested 0 'misses 50% errors'
+    tested 1 'misses 50% errors'
 }
-test_scenarios_replace_the_four_releases_and_say_so_once() {
+test_scenarios_without_their_canary_say_once_that_the_four_releases_did_not_run() {
     policy errors 'max: 90' "$(errors "$new")"
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' | tee a.yaml >b.yaml
-    tested 0 '2 passed' a.yaml b.yaml
+    tested 1 "2 passed, 1 failed" a.yaml b.yaml
+    exits 0 "$coalmine" test a.yaml b.yaml
     equals "$(grep -c 'not with the built-in tests' "$out")" 1
-    says "to run those too, pass --require-expect and the Canary's files"
+    says "to run those too, pass the Canary's files"
 }
 test_a_scenario_hides_no_misspelt_name() {
     policy errors 'max: 1' "$(errors "$new")"
@@ -214,51 +213,42 @@ test_a_scenario_hides_no_misspelt_name() {
     tested 0 '2 passed' a.yaml --require-expect --name prod/shop
     tested 3 'no Canary shpo in the files' a.yaml --require-expect --name shpo
 }
-test_with_require_expect_a_scenario_hides_no_failure() {
+test_a_scenario_hides_no_failure() {
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' >a.yaml
     policy errors 'max: 90' "$(errors "$new")"
-    tested 1 'promotes a release with 50% errors' a.yaml --require-expect
+    tested 1 'promotes a release with 50% errors' a.yaml
     does_not_say 'not with the built-in tests'
     exits 0 "$coalmine" test --require-expect a.yaml
     policy latency 'max: 0.5' "$(latency "$new")"
-    tested 1 'misses 50% errors' a.yaml --require-expect
+    tested 1 'misses 50% errors' a.yaml
     does_not_say 'or a scenario'
 }
-test_with_require_expect_a_scenario_settles_a_doubt() {
+test_a_scenario_settles_a_doubt() {
     policy errors 'max: 1' 'workload:errors:ratio1m'
-    tested 1 'not tested' --require-expect
+    tested 1 'not tested'
     echo '{canary: {from: app, name: shop}, metrics: {errors: bad}, expect: {phase: Failed}}' >a.yaml
-    tested 0 'not tested' a.yaml --require-expect
+    tested 0 'not tested' a.yaml
 }
-test_with_require_expect_a_promotion_settles_nothing() {
+test_a_promotion_settles_nothing() {
     policy errors 'max: 1' 'workload:errors:ratio1m'
     echo '{canary: {from: app, name: shop}, metrics: {errors: good}, expect: {phase: Succeeded}}' >a.yaml
-    tested 0 '1 passed' a.yaml
-    tested 1 'none of its scenarios rolls a release back' a.yaml --require-expect
+    tested 1 'none of its scenarios rolls a release back' a.yaml
     policy errors 'max: 1' 'workload:errors:ratio1m' latency 'max: 0.5' "$(latency "$new")"
     sed -i 's/errors: good/&, latency: good/' a.yaml
-    tested 1 'none of its scenarios rolls a release back' a.yaml --require-expect
+    tested 1 'none of its scenarios rolls a release back' a.yaml
     sed 's/errors: good/errors: bad/; s/Succeeded/Failed/' a.yaml >b.yaml
-    tested 0 '3 passed' a.yaml b.yaml --require-expect
-}
-test_with_require_expect_a_suspended_canary_needs_no_rollback() {
-    policy errors 'max: 1' "$(errors "$new")"
-    sed -i 's/provider: istio/&, suspend: true/' app/canary.yaml
-    tested 1 'because it is suspended' --require-expect
-    echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {rollouts: 0}}' >a.yaml
-    tested 0 'because it is suspended' a.yaml --require-expect
+    tested 0 '3 passed' a.yaml b.yaml
 }
 test_a_metric_of_both_versions_stops_nothing() {
     for both in 'namespace="prod"' 'service="shop"' 'pod=~"shop-.*"'; do
         policy errors 'max: 1' "$(errors "$both")"
         finds CM413
-        tested 0 'not tested, because its metrics count the primary too [CM413]'
-        tested 1 'not tested' --require-expect
+        tested 1 'not tested, because its metrics count the primary too [CM413]'
     done
     policy errors 'max: 1' "$(errors 'namespace="prod"')" latency 'max: 0.5' "$(latency "$new")"
-    tested 1 'stops 10x latency; errors not evaluated, because metric errors also matches the primary' --require-expect
+    tested 1 'stops 10x latency; errors not evaluated, because metric errors also matches the primary'
     policy whole 'max: 1' "$(errors 'namespace="prod"')" errors 'max: 1' "$(errors "$new")"
-    tested 0 'stops 50% errors and 5% errors' --require-expect
+    tested 0 'stops 50% errors and 5% errors'
     policy errors 'max: 30' "$(errors 'namespace="prod"')"
     tested 1 'promotes a release with 50% errors'
 }
@@ -266,7 +256,7 @@ test_a_refusal_is_a_404() {
     echo '{canary: {from: app, name: shop}, model: {requests: 100, versions: {v2: {refusals: 50%}}}, expect: {phase: Failed}}' >refuses.yaml
     for status in 'code=~"4.."' 'code="4xx"' 'code!="200"'; do
         policy refused 'max: 40' "$(errors "$new" "$status")"
-        tested 0 '1 passed' refuses.yaml
+        exits 0 "$coalmine" test refuses.yaml
     done
     policy refused 'max: 40' "$(errors "$new")"
     tested 1 'refused 0.00, max 40' refuses.yaml
@@ -283,7 +273,7 @@ test_a_latency_must_move_the_right_way() {
     tested 1 'does not move'
     says 'app/latency.yaml:3: metric latency: pod=~"shop-primary-.*" selects only the old version'
     policy old 'max: 0.5' "$(latency 'pod=~"shop-primary-.*"')" new 'max: 30' "$(latency "$new")"
-    tested 0 'misses'
+    tested 1 'misses'
 }
 test_the_time_between_scrapes_can_be_stated() {
     window=30s policy errors 'max: 1' "$(errors "$new")"
@@ -303,7 +293,7 @@ test_check_knows_groupings() {
     finds CM419
     policy latency 'max: 0.5' "max($(latency "$new" | sed 's/(le)/(le, route)/'))"
     finds ''
-    tested 0 'stops 10x latency'
+    tested 1 'stops 10x latency'
 }
 test_a_guard_is_found_and_not_swept_as_an_error_rate() {
     policy errors 'max: 1' "$(errors "$new" | sed 's|/ \(.*\)|/ clamp_min(\1, 1)|')"
@@ -319,7 +309,7 @@ test_newer_promql_is_no_error_and_is_not_simplified_in_silence() {
     for range in '[2 * 1m]' '[(1m + 30s) \/ 2]' '[max(step(), 1m)]' '[1m] offset (1m * 2)' '[1m] @ 1m'; do
         policy errors 'max: 1' "$(errors "$new" | sed "s/\[{{ interval }}\]/$range/g")"
         finds ''
-        tested 0 'not tested'
+        tested 1 'not tested'
     done
     exits 0 "$coalmine" sweep app --runs 5 --rps 10 --error-rate 0 -o json
     says 'A cluster may answer differently'
@@ -334,9 +324,9 @@ test_an_invalid_expression_is_an_error() {
 }
 test_a_long_query_is_left_alone_or_refused() {
     policy long 'max: 1' "$(printf '1+%.0s' {1..30000})1"
-    tested 0 'too many operators'
+    tested 1 'too many operators'
     policy long 'max: 1' "$(requests "$(printf 'code!~"4.%d",' {1..3000})")"
-    tested 0 'too many operators or labels'
+    tested 1 'too many operators or labels'
     policy long 'max: 1' "$(printf '1+%.0s' {1..100000})1"
     exits 1 "$coalmine" check app
     tested 3 '64 KiB'

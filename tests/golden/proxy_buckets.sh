@@ -69,7 +69,10 @@ test_own_queries_and_named_series_have_the_same_buckets() {
     ends_as Failed --latency $slowish
 }
 
+accept_missed_errors() { echo 'ignore: [{id: CM317, reason: only the latency matters here}]' >.coalmine.yaml; }
+
 test_an_assumed_latency_passes_any_bound() {
+    accept_missed_errors
     for bound in 50 500; do
         canary traefik "$(bounded $bound)"
         exits 0 "$coalmine" test shop.yaml
@@ -143,6 +146,7 @@ test_init_bounds_traefik_at_an_edge_and_says_the_cost() {
 
 test_an_assumed_scrape_interval_is_named_where_it_matters() {
     local assumed='scrape interval 15s (assumed)'
+    accept_missed_errors
     canary istio "$(bounded 500)"
     exits 0 "$coalmine" test shop.yaml && says "$assumed"
     exits 0 "$coalmine" simulate shop.yaml && says "$assumed"

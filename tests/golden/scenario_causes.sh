@@ -52,12 +52,10 @@ test_the_line_covers_every_release_and_run() {
 }
 
 is_doubted() { # WARNING
-    exits 0 "$coalmine" test s.yaml
-    says 'warning: '
-    says "$1"
     exits 0 "$coalmine" simulate s.yaml
     says "$1"
-    exits 1 "$coalmine" test --require-expect s.yaml
+    exits 1 "$coalmine" test s.yaml
+    says 'warning: '
     says 'its result has a cause that it does not state'
     says "$1"
 }
@@ -174,10 +172,9 @@ test_plain_values_feed_a_metric_that_counts_requests() {
     expect='checks: {request-success-rate: 1}' rate 99 20
     passes 'rolled back because request-success-rate was 20.00% (min 99%)'
     rate 99 100 'model: {requests: 0.5}' # 30 requests in ten minutes, at a weight of 10%
-    exits 0 "$coalmine" test s.yaml
-    says 'ok     s.yaml: rolled back because request-success-rate had too few requests'
+    exits 1 "$coalmine" test s.yaml
+    says '?      s.yaml: rolled back because request-success-rate had too few requests'
     does_not_say 'enough requests'
-    exits 1 "$coalmine" test --require-expect s.yaml
     says 'warning: no value broke a bound, but request-success-rate had too few requests at 11m'
 }
 
@@ -196,10 +193,9 @@ test_scenarios_in_a_list_get_a_message() {
     rate 99 97
     for key in '' tests: scenarios: canaries: run:; do
         { echo "$key" && sed '1s/^/- /; 2,$s/^/  /' s.yaml; } >list.yaml
-        exits 0 "$coalmine" test .
+        exits 1 "$coalmine" test .
         says 'list.yaml:1: scenarios in a list cannot be run'
-        exits 1 "$coalmine" test --require-expect .
-        exits 1 "$coalmine" test --require-expect s.yaml list.yaml
+        exits 1 "$coalmine" test s.yaml list.yaml
         exits 0 "$coalmine" simulate .
         says 'give each scenario its own file'
         exits 3 "$coalmine" test list.yaml

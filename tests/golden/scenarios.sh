@@ -188,16 +188,14 @@ expect 1 '2 expectations: 0 passed' "$coalmine" test "$work/digits.yaml"
 
 # so would a test without a rollout, or without expectations
 printf '%s\n' "$base" >"$work/bare.yaml"
-expect 0 'bare.yaml: it expects nothing' "$coalmine" test "$work/bare.yaml"
-expect 1 'bare.yaml: it expects nothing' "$coalmine" test --require-expect "$work/bare.yaml"
+expect 1 'bare.yaml: it expects nothing' "$coalmine" test "$work/bare.yaml"
 printf '%s\ntimeline: [{at: 0s, deploy: v1}]\nexpect: {never: {phase: Failed}}\n' "$base" >"$work/idle.yaml"
-expect 0 'idle.yaml: no rollout took place' "$coalmine" test "$work/idle.yaml"
-expect 1 'idle.yaml: no rollout took place' "$coalmine" test --require-expect "$work/idle.yaml"
+expect 1 'idle.yaml: no rollout took place' "$coalmine" test "$work/idle.yaml"
 expect 0 ' 0 failed, 0 unreadable$' "$coalmine" test --require-expect scenarios
 expect 3 'message="the scenario cannot be read"' "$coalmine" test -o junit "$work/names.yaml"
 
 # a scenario may come from standard input
-expect 0 '1 passed' "$coalmine" test - <<<"$base"
+expect 0 '1 passed' "$coalmine" test - <<<"$base"$'\n''expect: {phase: Succeeded}'
 
 printf '%s\ntrace: true\n' "$base" >"$work/golden.yaml"
 expect 1 'golden.trace is missing' "$coalmine" test "$work/golden.yaml"

@@ -36,7 +36,7 @@ test_an_unlisted_object_is_named_unless_the_user_has_chosen_it() {
     is_silent app/base/plain
     put tests/a.yaml 'manifests: [../app/base/canary.yaml, ../app/base/plain/queue.yaml]' 'metrics: {queue: 0}' 'expect: {phase: Succeeded}'
     is_silent app tests
-    exits 0 "$coalmine" test app tests
+    exits 1 "$coalmine" test app tests # no scenario rolls a release back
     does_not_say CM020
     mv app/base/plain app
     is_silent

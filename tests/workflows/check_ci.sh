@@ -112,7 +112,7 @@ for which in good bad settled; do
     makefile
 done
 
-# check finds nothing in a Canary whose only metric cannot be judged, so only test --require-expect stops it.
+# check finds nothing in a Canary whose only metric cannot be judged, so only test stops it.
 which=untested
 mkdir -p "$work/$which/deploy" "$work/$which/overlays/prod" "$work/$which/bin"
 cd "$work/$which" || exit 1
@@ -121,7 +121,7 @@ printf 'ignore:\n  - id: CM014\n    reason: settled\n' >.coalmine.yaml
 printf '#!/bin/sh\nexec cat "$2"/*.yaml\n' >bin/kustomize && chmod +x bin/kustomize
 git init -q . && git add deploy
 expect 0 check coalmine check --fail-on warning deploy/
-expect 0 'plain test' coalmine test deploy/
+expect 1 'plain test' coalmine test deploy/
 each_example_fails() { # WORDS
     local run
     for run in "$(value github-workflow.yml 'name: Test Canaries' run)" "$(value gitlab-ci.yml 'stage: test' script)" \

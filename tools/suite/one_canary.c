@@ -32,7 +32,7 @@ enum scenario_grade suite_scenario_grade(const struct args *args,
 
     record_init(&player.record);
     suite_test_scenario(&player, &c);
-    if (c.outcome == CASE_PASSED)
+    if (case_is_green(&c) || c.outcome == CASE_NOT_TESTED)
         grade = c.idle ? SCENARIO_PASSES : SCENARIO_PASSES_STRICTLY;
     suite_release_case(&c);
     release(&player);

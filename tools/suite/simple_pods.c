@@ -78,7 +78,7 @@ bool suite_retry_with_simple_pods(struct player *p, struct test_case *c,
 {
     struct simple_runs all = {.passes = true, .effect = PODS_CHANGE_MESSAGES};
     const bool has_trace = suite_has_trace(c, f->scenario);
-    const bool may_be_idle = !p->suite->strict || has_trace;
+    const bool may_be_idle = c->expectations == 0 || has_trace;
     bool keeps_trace;
 
     for (uint32_t i = 0; all.passes && i < f->scenario->run_count; i++)
