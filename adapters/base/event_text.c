@@ -185,6 +185,28 @@ struct event_text event_text_read(const struct spec *spec, const char *message)
     return heard;
 }
 
+bool event_may_quote(unsigned id)
+{
+    static const enum event_id without_quote[] = {
+        EVENT_PODS_START,  EVENT_RB_DEADLINE, EVENT_PROMO_FAILED, EVENT_GROUP_WAIT,
+        EVENT_GROUP_AHEAD, EVENT_RB_GROUP,    EVENT_TURN_WAIT,    EVENT_RB_UNJUDGED,
+        EVENT_WINDOW_WAIT, EVENT_WAIT_LATE,   EVENT_CRASHED,      EVENT_CRASH_FORGIVEN};
+
+    for (size_t i = 0; i < sizeof without_quote / sizeof *without_quote; i++)
+        if (id == without_quote[i])
+            return false;
+    return true;
+}
+
+size_t common_prefix_len(const char *a, const char *b)
+{
+    size_t len = 0;
+
+    while (a[len] != '\0' && a[len] == b[len])
+        len++;
+    return len;
+}
+
 bool event_text_is_start(const struct event_text *r)
 {
     return r->id == EVENT_NEWREV || r->id == EVENT_RESTART || r->id == EVENT_TURN_BACK;

@@ -34,6 +34,16 @@ bool event_text_is_start(const struct event_text *r);
  */
 int32_t event_text_weight(const struct spec *spec, const struct event_text *r);
 
+/* What a viewer without a login sees in place of a value or a quoted error. */
+#define WITHHELD "(hidden)"
+/*
+ * May the text of this Event (enum event_id) quote what a server has responded? That is true of all
+ * but those whose text is the engine's own, or is about pods or other releases.
+ */
+bool event_may_quote(unsigned id);
+/* Count the bytes with which both texts begin. */
+size_t common_prefix_len(const char *a, const char *b);
+
 /* ---- Events about a person's command, and others that need no spec to be read ---- */
 
 /*

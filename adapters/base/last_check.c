@@ -22,6 +22,7 @@ void tick_news_add(struct tick_news *n, const struct spec *spec, const char *mes
     n->begins = n->begins || event_text_is_start(&text);
     n->weight = weight >= 0 ? weight : n->weight;
     n->message = message;
+    n->own_bytes = 0;
     n->warning = warning;
 }
 
@@ -200,6 +201,9 @@ cJSON *last_check_build(const cJSON *canary, const struct tick_news *news, const
         return before ? with_values(before, news, values, now_ms) : NULL;
     same = !news->begins && last_check_says(canary, news->message);
     course = course_after(before, news, values, now_ms);
+    build_set(course, "own",
+              build_list(build_int((int64_t)news->own_bytes),
+                         build_int((int64_t)strlen(news->message)), NULL));
     text = json_print(course);
     condition = build_object(
         "type", build_str(LAST_CHECK_TYPE), "status", build_str(news->warning ? "False" : "True"),
@@ -255,6 +259,18 @@ static void read_points(struct last_check *c, struct arena *arena)
     }
 }
 
+/* An older operator keeps "own" when it writes another text, so the length must fit. */
+static int64_t read_own_bytes(const cJSON *course, int64_t message_len)
+{
+    const cJSON *own = json_get(course, "own");
+    int64_t bytes, len;
+
+    if (!json_as_int(cJSON_GetArrayItem(own, 0), &bytes) ||
+        !json_as_int(cJSON_GetArrayItem(own, 1), &len))
+        return -1;
+    return len == message_len ? bytes : -1;
+}
+
 void last_check_read(struct last_check *c, struct arena *arena, const cJSON *canary)
 {
     const cJSON *condition = condition_find(json_get(canary, "status"), LAST_CHECK_TYPE);
@@ -268,6 +284,7 @@ void last_check_read(struct last_check *c, struct arena *arena, const cJSON *can
     c->at_ms = json_time(condition, "lastUpdateTime");
     c->since_ms = json_time(condition, "lastTransitionTime");
     c->course = course_of(condition);
+    c->own_bytes = read_own_bytes(c->course, line - message - 1);
     c->began_ms = json_time(c->course, "began");
     c->values = json_get(c->course, "values");
     read_points(c, arena);

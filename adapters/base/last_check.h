@@ -11,6 +11,7 @@
  *       {"began":"2024-05-01T10:00:10Z","seconds":[0,60,120],"weight":[0,10,10],
  *        "values":{"request-success-rate":[null,99.9,91]}}        (in one line)
  *       "primary" is like "values", for the metrics whose judge asks about the old version
+ *       "own" is [N, LENGTH]: the first N bytes of the text quote no server
  *     lastUpdateTime, lastTransitionTime: when this was so last, and first
  */
 #ifndef COALMINE_BASE_LAST_CHECK_H
@@ -26,6 +27,7 @@
 /* A summary of the Events that a tick has emitted so far. */
 struct tick_news {
     const char *message; /* of its last Event; NULL = none */
+    size_t own_bytes;    /* at the start of the message; the rest may quote a server */
     bool warning;
     bool begins;            /* another release has begun, or this one anew */
     int32_t weight;         /* what the new version gets from now on; -1 = as before */
@@ -47,6 +49,7 @@ bool last_check_says(const cJSON *canary, const char *message);
 
 struct last_check {
     const char *message; /* NULL = the Canary carries none */
+    int64_t own_bytes;   /* as in tick_news; -1 = its operator has not recorded that */
     bool warning;
     int64_t at_ms, since_ms;
     int64_t began_ms; /* of the release; 0 = unknown */

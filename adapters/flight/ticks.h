@@ -44,6 +44,7 @@ struct recording {
     struct arena *arena, *specs_arena; /* of the tick; of the specs */
     struct recorded_spec *specs;
     size_t spec_count, spec_cap;
+    bool withholds_values; /* as in replay_choice */
     char *reterr;
     size_t reterr_size;
 };

@@ -121,6 +121,7 @@ struct why_about {
     size_t earlier_count;
     const struct step *step; /* the engine's newest step, if the release is live; or NULL */
     bool cause_only; /* the sentence names no looser bound, which in an alert reads like advice */
+    bool withholds_quotes; /* WITHHELD stands for what webhooks and other servers have responded */
 };
 /*
  * Explain why a release ended as it did. All texts live in `arena`. Returns NULL if the release has

@@ -17,6 +17,7 @@ struct explaining {
     const struct release *release;
     struct arena *arena;
     struct why *why;
+    bool withholds_quotes; /* as in why_about */
     struct why_value *values;
     size_t value_count, value_cap;
     const struct release_tick *tick; /* the one that is played */

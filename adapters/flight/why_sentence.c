@@ -1,6 +1,7 @@
 /* The one sentence that says how a release ended, and why. */
 #include <string.h>
 
+#include "adapters/base/event_text.h"
 #include "adapters/base/shell_word.h"
 #include "adapters/flight/why_int.h"
 
@@ -163,13 +164,16 @@ static void say_earlier_failures(struct explaining *e, struct strbuf *out)
 /*
  * Name the metric that had no values. The engine's own message blames the traffic, and names none.
  */
-static void say_empty_metric(const struct release *r, struct strbuf *out)
+static void say_empty_metric(const struct explaining *e, struct strbuf *out)
 {
+    const struct release *r = e->release;
     struct empty_metric empty = {0};
 
     for (uint32_t t = r->tick_count; t > 0 && !empty.has_answers; t--)
         empty = why_empty_metric(r, &r->ticks[t - 1]);
-    if (empty.late)
+    if (empty.late && e->withholds_quotes)
+        strbuf_addf(out, "; metric %s: " WITHHELD, empty.name);
+    else if (empty.late)
         strbuf_addf(out, "; metric %s: %.*s", empty.name, (int)empty.late_len, empty.late);
     else if (empty_metric_without_series(&empty))
         strbuf_addf(out, "; metric %s had no series", empty.name);
@@ -272,7 +276,7 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
     case WHY_UNJUDGED:
         strbuf_addf(out, "no check was completed for too long%s%s", *detail ? ": " : "", detail);
         say_earlier_failures(e, out);
-        say_empty_metric(e->release, out);
+        say_empty_metric(e, out);
         break;
     case WHY_REFUSED:
         strbuf_addf(out, "the gateway refused its route%s%s", *detail ? ": " : "", detail);

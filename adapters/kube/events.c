@@ -27,7 +27,7 @@
 /* One event as it was recorded; all texts in one block. */
 struct queued {
     struct queued *next;
-    char *api_version, *kind, *ns, *name, *uid, *version, *message, *reason, *values;
+    char *api_version, *kind, *ns, *name, *uid, *version, *message, *reason, *values, *own_bytes;
     bool warning, is_routine;
     int64_t at_ms;
 };
@@ -228,12 +228,12 @@ const struct event_counts *events_counts(const struct events *e)
 
 /* ---- the queue ---- */
 
-#define TEXT_COUNT 9
+#define TEXT_COUNT 10
 
 static struct queued *queued_new(const struct event_object *o, const char *message)
 {
-    const char *texts[] = {o->api_version,      o->kind, o->ns,    o->name, o->uid,
-                           o->resource_version, message, o->reason, o->values};
+    const char *texts[] = {o->api_version,      o->kind, o->ns,     o->name,   o->uid,
+                           o->resource_version, message, o->reason, o->values, o->own_bytes};
     char **slots[TEXT_COUNT];
     size_t bytes = sizeof(struct queued), i;
     struct queued *q;
@@ -253,6 +253,7 @@ static struct queued *queued_new(const struct event_object *o, const char *messa
     slots[6] = &q->message;
     slots[7] = &q->reason;
     slots[8] = &q->values;
+    slots[9] = &q->own_bytes;
     at = (char *)(q + 1);
     for (i = 0; i < TEXT_COUNT; i++) {
         size_t size = strlen(texts[i] ? texts[i] : "") + 1;
@@ -414,8 +415,10 @@ void event_add_value(struct strbuf *values, const char *metric, double value)
     strbuf_addf(values, ":%s", number);
 }
 
-static void add_values(cJSON *metadata, const struct queued *q)
+static void add_annotations(cJSON *metadata, const struct queued *q)
 {
+    if (*q->own_bytes)
+        json_set_str(json_child_object(metadata, "annotations"), EVENT_OWN_BYTES, q->own_bytes);
     if (*q->values)
         json_set_str(json_child_object(metadata, "annotations"), EVENT_VALUES, q->values);
 }
@@ -433,7 +436,7 @@ static cJSON *event_object(struct events *e, const struct outgoing *out, const c
     part = json_child_object(event, "metadata");
     json_set_str(part, "name", name);
     json_set_str(part, "namespace", *q->ns ? q->ns : "default");
-    add_values(part, q);
+    add_annotations(part, q);
     part = json_child_object(event, "involvedObject");
     json_set_str(part, "kind", q->kind);
     if (*q->ns)
@@ -502,9 +505,9 @@ static int patch(struct events *e, struct outgoing *out, struct kube_error *err)
     json_set_str(body, "message", strbuf_str(&out->message));
     json_set_int(body, "count", out->sent->count);
     json_set_str(body, "lastTimestamp", last);
-    if (*out->q->values)
-        add_values(json_child_object(body, "metadata"), out->q);
-    else if (out->sent->had_values) /* they would get the new time */
+    if (*out->q->values || *out->q->own_bytes)
+        add_annotations(json_child_object(body, "metadata"), out->q);
+    if (!*out->q->values && out->sent->had_values) /* they would get the new time */
         build_set(build_child(build_child(body, "metadata"), "annotations"), EVENT_VALUES,
                   cJSON_CreateNull());
     r = kube_patch(e->client, &RESOURCE_EVENT, *out->q->ns ? out->q->ns : "default",

@@ -34,7 +34,8 @@ struct event_object {
     const char *reason; /* of an event that must be found again: it is neither combined with others
                            nor filtered. NULL = the options' */
     const char *values; /* for the annotation EVENT_VALUES; NULL or "" = none */
-    bool is_routine;    /* it is filtered like EVENT_REASON_ROUTINE, but keeps its reason */
+    const char *own_bytes; /* for the annotation EVENT_OWN_BYTES; NULL or "" = none */
+    bool is_routine;       /* it is filtered like EVENT_REASON_ROUTINE, but keeps its reason */
 };
 
 /* The reason of Events that come at every check. They have a spam filter of their own, so that a
@@ -44,6 +45,12 @@ struct event_object {
 /* What Kubernetes allows for the note of an Event; longer messages are cut and marked. */
 #define EVENT_MESSAGE_MAX 1024u
 #define EVENT_CUT_MARK " [cut; the log has it all]"
+
+/*
+ * How many bytes at the start of the message are the sender's own words. The rest may quote a
+ * server. The prefix of a combined Event does not count.
+ */
+#define EVENT_OWN_BYTES "coalmine.dev/own-bytes"
 
 /* What was measured when the event came about: a JSON object of numbers by metric. */
 #define EVENT_VALUES "coalmine.dev/values"

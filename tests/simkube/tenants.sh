@@ -43,7 +43,7 @@ spec:
 Y
 }
 
-test_the_page_hides_what_the_logs_hide() {
+test_the_dashboard_withholds_values_without_a_login() {
     { application; cat <<'Y'; } >web.yaml
     metrics:
       - name: orders
@@ -62,8 +62,8 @@ Y
     start_operator --ui-address 127.0.0.1:0
     exits 0 page rollouts/default/web
     does_not_say made-up
-    says 'Bearer (secret)'
-    says north-east
+    does_not_say north-east
+    says 'privateKey: (hidden)'
     jq -r .yaml "$out" >shown.yaml
     "$coalmine" explain shown.yaml >/dev/null
     exits 0 page rollouts

@@ -1,77 +1,169 @@
-/* What the operator's dashboard hides of a Canary. */
+/* What the operator's dashboard withholds without a login. test_ui_permissions.c has the routes. */
 #include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/last_check.h"
+#include "tests/support/processes.h"
 #include "tests/support/suite.h"
+#include "tools/ui/decide.h"
 #include "tools/ui/hide.h"
+#include "tools/ui/past.h"
 
-#define COMMIT "3f786850e387550fdab836ed7e6dc881de23001b"
 #define ANNOTATED(annotations) "{\"metadata\":{\"annotations\":{" annotations "}}}"
-#define MATCHING(match) "{\"spec\":{\"analysis\":{\"match\":[{" match "}]}}}"
+#define ANALYSIS(members) "{\"spec\":{\"analysis\":{" members "}}}"
+#define MATCHING(match) ANALYSIS("\"match\":[{" match "}]")
+#define HOOK(members) ANALYSIS("\"webhooks\":[{\"name\":\"smoke\"," members "}]")
+#define URL(url) HOOK("\"url\":\"" url "\"")
+#define CONDITION(type, reason, message)                                                           \
+    "{\"status\":{\"conditions\":[{\"type\":\"" type "\",\"status\":\"True\",\"reason\":\"" reason \
+    "\",\"message\":\"" message "\"}]}}"
 
-/* The answer about a Canary, as JSON; the caller frees it. */
-static char *answer_about(const char *text)
-{
-    const struct canary_options options = {.deviations = PROFILE_DEFAULT};
-    cJSON *canary = json_parse(text, strlen(text), NULL);
-    cJSON *answer = build_object("yaml", build_str(text), "change", build_str("web:" COMMIT), NULL);
-    char *printed;
-
-    ck_assert_ptr_nonnull(canary);
-    hide_in_answer(answer, canary, &options);
-    printed = json_print(answer);
-    json_free(answer);
-    json_free(canary);
-    return printed;
-}
-
-static const char *const with_secrets[] = {
-    ANNOTATED("\"example.com/chat-token\":\"made-up\""),
-    ANNOTATED("\"example.com/report-to\":\"https://ci:made-up@example.com/\""),
-    ANNOTATED("\"coalmine.dev/testers\":\"x-tester-token=made-up\""),
-    MATCHING("\"headers\":{\"authorization\":{\"exact\":\"Bearer made-up\"}}"),
-    MATCHING("\"headers\":{\"x-api-key\":{\"prefix\":\"made-up\"}}"),
-    MATCHING("\"headers\":{\"cookie\":{\"exact\":\"session=made-up\"}}"),
-    MATCHING("\"queryParams\":{\"token\":{\"exact\":\"made-up\"}}"),
-    "{\"spec\":{\"service\":{\"match\":[{\"headers\":{\"x-token\":{\"exact\":\"made-up\"}}}]}}}",
-    "{\"spec\":{\"service\":{\"apex\":{\"annotations\":{\"example.com/api-key\":\"made-up\"}}}}}",
-};
-
-START_TEST(tokens_in_matches_and_annotations_are_hidden)
-{
-    char *answer = answer_about(with_secrets[_i]);
-
-    ck_assert_msg(!strstr(answer, "made-up"), "%s", answer);
-    free(answer);
-}
-END_TEST
+/* ---- the Canary ---- */
 
 static const struct {
     const char *canary, *stays;
-} without_secrets[] = {
-    {ANNOTATED("\"example.com/commit\":\"" COMMIT "\""), "web:" COMMIT},
-    {ANNOTATED("\"example.com/team\":\"payments\""), "payments"},
+} canaries[] = {
+    {ANNOTATED("\"example.com/note\":\"made-up\""), "example.com/note"},
+    {ANNOTATED("\"coalmine.dev/testers\":\"x-who=made-up\""), "x-who=hidden"},
+    {ANNOTATED("\"coalmine.dev/testers\":\"x-who: made-up\""), "x-who=hidden"},
+    {ANNOTATED("\"coalmine.dev/testers\":\"made-up\""), "testers"},
     {ANNOTATED("\"coalmine.dev/judge.token-errors\":\"consecutive k=2\""), "consecutive k=2"},
-    {ANNOTATED("\"coalmine.dev/testers\":\"x-tester=insider\""), "x-tester=insider"},
-    {MATCHING("\"headers\":{\"x-canary\":{\"exact\":\"insider\"}}"), "insider"},
-    {MATCHING("\"headers\":{\"cookie\":{\"regex\":\"^(.*?;)?(canary=always)(;.*)?$\"}}"),
-     "canary=always"},
+    {MATCHING("\"headers\":{\"x-who\":{\"exact\":\"made-up\"}}"), "x-who"},
+    {MATCHING("\"headers\":{\"cookie\":{\"regex\":\"who=made-up\"}}"), "regex"},
+    {MATCHING("\"queryParams\":{\"who\":{\"prefix\":\"made-up\"}}"), "who"},
+    {"{\"spec\":{\"service\":{\"headers\":{\"request\":{\"add\":{\"x-a\":\"made-up\"}}}}}}", "x-a"},
+    {"{\"spec\":{\"service\":{\"apex\":{\"annotations\":{\"a/b\":\"made-up\"}}}}}", "a/b"},
+    {"{\"spec\":{\"canaryAnalysis\":{\"metrics\":[{\"templateVariables\":{\"t\":\"made-up\"}}]}}}",
+     "\"t\""},
+    {"{\"spec\":{\"metricsServer\":\"http://made-up@prom:9090/made-up\"}}", "http://prom:9090/..."},
+    {HOOK("\"metadata\":{\"password\":\"made-up\",\"cmd\":\"mysql -pmade-up\"}"), "smoke"},
+    {HOOK("\"metadata\":{\"url\":\"http://made-up/\"}"), "url"},
+    {URL("http://ci:made-up@tests/made-up?made-up"), "\"http://tests/...\""},
+    {URL("http://tests?key=made-up"), "\"http://tests/...\""},
+    {URL("http://made-up:made-up/made-up@tests/"), "http://"},
+    {URL("made-up"), "(hidden)"},
+    {URL("http://tester.ops:80/gate/check"), "\"http://tester.ops:80/gate/check\""},
+    {URL("http://any:made-up@tester.ops/gate/check"), "\"http://hidden@tester.ops/gate/check\""},
+    {URL("http://tester.ops/gate/check?key=made-up"), "\"http://tester.ops/...\""},
+    {CONDITION("Held", "Gate", "made-up"), "(hidden)"},
+    {CONDITION("Held", "GateDown", "made-up"), "(hidden)"},
+    {CONDITION("Held", "Metrics", "made-up"), "(hidden)"},
+    {CONDITION("Held", "Uncheckable", "made-up"), "(hidden)"},
+    {CONDITION("Held", "Paused", "paused by ann"), "paused by ann"},
+    {CONDITION("Held", "Canary", "exceeded quota"), "exceeded quota"},
+    {CONDITION("Routed", "RouteRefused", "invalid regex made-up"), "problem RouteRefused"},
 };
 
-START_TEST(ordinary_values_stay)
+START_TEST(values_are_withheld_by_their_place)
 {
-    char *answer = answer_about(without_secrets[_i].canary);
+    cJSON *canary = json_parse(canaries[_i].canary, strlen(canaries[_i].canary), NULL);
+    char *shown;
 
-    ck_assert_msg(strstr(answer, without_secrets[_i].stays), "%s", answer);
-    free(answer);
+    ck_assert_ptr_nonnull(canary);
+    hide_in_canary(canary);
+    shown = json_print(canary);
+    ck_assert_msg(!strstr(shown, "made-up") && strstr(shown, canaries[_i].stays), "%s", shown);
+    free(shown);
+    json_free(canary);
+}
+END_TEST
+
+/* ---- Events and the last check ---- */
+
+#define HALT "Halt web.shop advancement external check smoke failed "
+#define COMBINED "(combined from similar events): "
+
+static const struct {
+    const char *message;
+    int64_t own_bytes;
+    const char *shown;
+} messages[] = {
+    {"new words: made-up", 11, "new words: (hidden)"},
+    {COMBINED "new words: made-up", 11, COMBINED "new words: (hidden)"},
+    {"new words: 12", 13, "new words: 12"},
+    {"made-up", 0, "(hidden)"},
+    /* of Flagger, or of an operator before 0.20 */
+    {HALT "made-up: made-up", -1, HALT "(hidden)"},
+    {"Halt web.shop advancement external check renamed failed made-up", -1, "(hidden)"},
+    {"made-up: made-up", -1, "(hidden)"},
+    {"Advance web.shop canary weight 10", -1, "Advance web.shop canary weight 10"},
+};
+
+START_TEST(a_message_ends_where_its_quote_begins)
+{
+    static const struct hook_spec hook = {.name = "smoke"};
+    const struct spec spec = {.name = "web",
+                              .ns = "shop",
+                              .target_name = "web",
+                              .analysis = {.hooks = &hook, .hook_count = 1}};
+
+    ck_assert_str_eq(hide_quote(live.arena, &spec, messages[_i].message, messages[_i].own_bytes),
+                     messages[_i].shown);
+}
+END_TEST
+
+START_TEST(the_place_of_a_quote_counts_only_for_the_text_that_it_was_recorded_with)
+{
+    const char *text =
+        TEXT(CONDITION("LastCheck", "Halted",
+                       "%s\\n{\\\"began\\\":\\\"2026-05-01T10:00:10Z\\\",\\\"seconds\\\":[0],"
+                       "\\\"weight\\\":[0],\\\"own\\\":[4,4]}"),
+             _i ? "made-up" : "fine");
+    cJSON *canary = json_parse(text, strlen(text), NULL);
+    struct last_check check;
+
+    last_check_read(&check, live.arena, canary);
+    ck_assert_int_eq(check.own_bytes, _i ? -1 : 4);
+    last_check_release(&check);
+    json_free(canary);
+}
+END_TEST
+
+/* ---- a flight record of 0.19.0 ---- */
+
+static const struct {
+    const char *name, *analysis, *stays;
+} recorded[] = {
+    {"hook", "webhooks: [{name: h, type: rollout, url: 'http://tests.example/'}]",
+     "webhook h said no"},
+    {"value", "metrics: [{name: orders, query: up, threshold: 5}]", "orders was 77"},
+    {"error", "metrics: [{name: stock, query: up, threshold: 5}]", "could not be read"},
+};
+
+START_TEST(an_old_record_shows_no_quote_and_no_variable)
+{
+    const char *name = recorded[_i].name, *path = TEXT("%s/flight.db", live.folder);
+    const char *question =
+        TEXT("{\"namespace\":\"shop\",\"name\":\"%s\",\"yaml\":\"{apiVersion: flagger.app/v1beta1, "
+             "kind: Canary, metadata: {name: %s, namespace: shop}, spec: {targetRef: {apiVersion: "
+             "apps/v1, kind: Deployment, name: %s}, service: {port: 80}, analysis: {interval: 10s, "
+             "threshold: 2, iterations: 1, %s}}}\"}",
+             name, name, name, recorded[_i].analysis);
+
+    live_shell("gzip -dc \"$root/tests/golden/stored/quotes-0.19.0.db.gz\" >flight.db");
+    for (int hides = 0; hides < 2; hides++) {
+        const struct replay_choice canary = {.ns = "shop", .name = name, .withholds_values = hides};
+        const struct ui_options options = {.record = path, .hides_secrets = hides};
+        struct strbuf all = STRBUF_INIT;
+
+        ck_assert_int_eq(past_read(path, &canary, &all, &all), 0);
+        ck_assert_int_eq(decide_answer(&all, &options, question, strlen(question)), 200);
+        ck_assert_msg(strstr(strbuf_str(&all), recorded[_i].stays), "%.2000s", strbuf_str(&all));
+        ck_assert_msg((strstr(strbuf_str(&all), "made-up") == NULL) == hides, "%.2000s",
+                      strbuf_str(&all));
+        strbuf_release(&all);
+    }
 }
 END_TEST
 
 static const struct test tests[] = {
-    TEST_EACH(tokens_in_matches_and_annotations_are_hidden, with_secrets),
-    TEST_EACH(ordinary_values_stay, without_secrets),
+    GROUP("hide", .setup = live_setup, .teardown = live_teardown),
+    TEST_EACH(values_are_withheld_by_their_place, canaries),
+    TEST_EACH(a_message_ends_where_its_quote_begins, messages),
+    TEST_TIMES(the_place_of_a_quote_counts_only_for_the_text_that_it_was_recorded_with, 2),
+    TEST_EACH(an_old_record_shows_no_quote_and_no_variable, recorded),
 };
 
 int main(void)

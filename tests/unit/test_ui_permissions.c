@@ -224,24 +224,37 @@ START_TEST(every_route_refuses_a_user_without_permission)
 }
 END_TEST
 
-START_TEST(every_route_redacts_passwords)
+/* Release a version whose webhook fails. It quotes passwords, and the Canary has some too. */
+static void fail_release_with_passwords(void)
 {
-    start_operator(LOGIN);
-    wait_until_initialized();
-    ck_assert_int_eq(ask("POST", HIDDEN "/pause", AS("admin"), "{\"reason\":\"try made-up\"}"),
-                     202);
-    WAIT_UNTIL(ask("GET", "/api/v1/rollouts", AS("admin"), "") == 200 && says("try made-up"));
-    /* The operator has stored the word before it became a password. */
     live_patch(CANARY,
-               TEXT("{\"spec\":{\"analysis\":{\"threshold\":77,\"webhooks\":[{\"name\":\"h\","
-                    "\"url\":\"%s\",\"metadata\":{\"password\":\"made-up\"}}]}}}",
+               TEXT("{\"metadata\":{\"annotations\":{\"coalmine.dev/group\":null,"
+                    "\"coalmine.dev/group-namespaces\":null}},"
+                    "\"spec\":{\"analysis\":{\"threshold\":1,"
+                    "\"match\":[{\"headers\":{\"x-who\":{\"exact\":\"made-up-match\"}}}],"
+                    "\"webhooks\":[{\"name\":\"smoke\",\"type\":\"pre-rollout\","
+                    "\"url\":\"%s/refuse?made-up\",\"metadata\":{\"pw\":\"made-up-word\"}}]}}}",
                     live.mock));
-    WAIT_UNTIL(ask("GET", "/api/v1/rollouts", AS("admin"), "") == 200 && says("\"threshold\":77"));
-    ck_assert(says("try (secret)"));
-    for (const struct question *q = questions; q < questions + COUNT(questions); q++) {
+    WAIT_UNTIL(live_object_has(CANARY, "\"phase\":\"Initialized\""));
+    live_patch("/apis/apps/v1/namespaces/shop/deployments/hidden",
+               "{\"spec\":{\"template\":{\"metadata\":{\"annotations\":{\"v\":\"2\"}}}}}");
+    WAIT_UNTIL(ask("GET", HIDDEN, AS("admin"), "") == 200 && says("\"reason\":\"Why\"") &&
+               says("\"result\":\"rolled back\""));
+}
+
+START_TEST(only_a_login_shows_values_and_quoted_responses)
+{
+    start_operator(_i ? LOGIN " --record flight.db" : "--record flight.db");
+    fail_release_with_passwords();
+    ck_assert(says(_i ? "smoke said no: made-up-1" : "smoke said no: (hidden)"));
+    ck_assert(says(_i ? "check smoke failed made-up-1" : "check smoke failed (hidden)"));
+    ck_assert_int_eq(says("made-up-word") && says("made-up-match"), _i);
+    for (const struct question *q = questions; !_i && q < questions + COUNT(questions); q++) {
         ask_question(q, AS("admin"));
-        ck_assert_msg(!says("made-up"), "%s%s shows the password", q->route, q->below);
+        ck_assert_msg(!says("made-up"), "%s%s: %.300s", q->route, q->below,
+                      strstr(answer, "made-up"));
     }
+    ck_assert_str_eq(live_shell("cat flight.db* | grep -c made-up-match; true"), "0\n");
 }
 END_TEST
 
@@ -441,7 +454,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("dashboard", .setup = setup, .teardown = live_teardown, .timeout_s = 300),
     TEST(every_route_refuses_a_user_without_permission),
-    TEST(every_route_redacts_passwords),
+    TEST_TIMES(only_a_login_shows_values_and_quoted_responses, 2),
     TEST(a_stream_has_only_the_changes_that_its_user_may_see),
     TEST(a_user_reads_with_their_own_permissions),
     TEST(flags_choose_the_namespace_and_the_host_names),

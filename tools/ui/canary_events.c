@@ -8,6 +8,7 @@
 #include "adapters/base/time.h"
 #include "adapters/kube/events.h"
 #include "adapters/operator/stored.h"
+#include "engine/num.h"
 
 bool canary_events_trim(void *ctx, cJSON *event)
 {
@@ -56,7 +57,10 @@ static struct canary_event read_one(struct arena *arena, const cJSON *event)
                              .values = values ? arena_strdup(arena, values) : NULL,
                              .version =
                                  arena_strdup(arena, json_text(metadata, "resourceVersion"))};
+    const char *own = json_text(json_get(metadata, "annotations"), EVENT_OWN_BYTES);
 
+    if (!num_parse_int(own, strlen(own), &t.own_bytes))
+        t.own_bytes = -1;
     return t;
 }
 

@@ -13,6 +13,7 @@ struct canary_event {
     const char *reason, *message;
     const char *values;  /* what was measured then: JSON, numbers by metric; NULL = nobody said */
     const char *version; /* orders Events of one second */
+    int64_t own_bytes;   /* see EVENT_OWN_BYTES; -1 = its operator has not recorded that */
 };
 struct canary_events {
     struct canary_event *items; /* oldest first */

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "adapters/base/event_text.h"
 #include "adapters/base/held.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
@@ -118,38 +119,48 @@ static void add_who_aborted(const struct op_tick *t, struct strbuf *out)
     strbuf_release(&words);
 }
 
-void explain_rollback(struct op_tick *t, const struct step *step, const struct why_failed *earlier,
-                      size_t earlier_count)
+/* Return the reason for the rollback without secrets, in t->arena, or NULL if it is not known. */
+static const char *sentence_of(struct op_tick *t, const struct why_about *about)
 {
-    const struct release *r = t->job->tell->release;
+    struct arena *arena = arena_new(0);
+    const struct why *why = arena ? why_explain(t->job->tell->release, about, arena) : NULL;
     struct strbuf clean = STRBUF_INIT;
-    struct arena *arena;
-    struct why *why;
+    const char *sentence = NULL;
 
-    if (t->tell->why || r == NULL || r->tick_count == 0 || !deviates(&t->op->o, EXPLAIN_ROLLBACK))
-        return;
-    arena = arena_new(0);
-    why = arena ? why_explain(r,
-                              &(struct why_about){.ns = t->job->ns,
-                                                  .name = t->job->name,
-                                                  .ending = ENDING_ROLLED_BACK,
-                                                  .began_ms = r->ticks[0].at_ms,
-                                                  .is_whole = r->start.stored.failed_checks == 0 ||
-                                                              !is_under_way(&r->start.stored),
-                                                  .step = step,
-                                                  .pods = pods_of(t),
-                                                  .earlier = earlier,
-                                                  .earlier_count = earlier_count,
-                                                  .cause_only = true},
-                              arena)
-                : NULL;
     if (why && why->cause != WHY_NOTHING) {
         strbuf_adds(&clean, why->sentence);
         if (why->cause == WHY_PERSON)
             add_who_aborted(t, &clean);
         secrets_hide(tick_secrets(t), &clean);
-        t->tell->why = arena_strdup(t->arena, strbuf_str(&clean));
+        sentence = arena_strdup(t->arena, strbuf_str(&clean));
     }
     strbuf_release(&clean);
     arena_free(arena);
+    return sentence;
+}
+
+void explain_rollback(struct op_tick *t, const struct step *step, const struct why_failed *earlier,
+                      size_t earlier_count)
+{
+    const struct release *r = t->job->tell->release;
+    struct why_about about;
+    const char *without_quotes;
+
+    if (t->tell->why || r == NULL || r->tick_count == 0 || !deviates(&t->op->o, EXPLAIN_ROLLBACK))
+        return;
+    about = (struct why_about){.ns = t->job->ns,
+                               .name = t->job->name,
+                               .ending = ENDING_ROLLED_BACK,
+                               .began_ms = r->ticks[0].at_ms,
+                               .is_whole = r->start.stored.failed_checks == 0 ||
+                                           !is_under_way(&r->start.stored),
+                               .step = step,
+                               .pods = pods_of(t),
+                               .earlier = earlier,
+                               .earlier_count = earlier_count,
+                               .cause_only = true};
+    t->tell->why = sentence_of(t, &about);
+    about.withholds_quotes = true;
+    without_quotes = t->tell->why ? sentence_of(t, &about) : NULL;
+    t->tell->why_own_bytes = without_quotes ? common_prefix_len(t->tell->why, without_quotes) : 0;
 }

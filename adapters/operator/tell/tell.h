@@ -60,6 +60,8 @@ struct tell_tick {
     struct strbuf values;        /* what metrics answered in this tick, as `"METRIC":99.9,` each */
     struct strbuf old_values;    /* the old version's values, if a statistical test read them */
     const char *why;    /* why it rolls back, in a sentence without secrets; NULL = unknown */
+    size_t why_own_bytes; /* at the start of `why`; the rest may quote a server */
+    bool pods_answered;   /* the engine's last answer was about the readiness of pods */
     const char *change; /* "app:1 → app:2", for alerts; NULL = unknown */
     bool cancels;       /* the tick has reported that the target was reverted */
     bool lets_through;  /* the tick has reported that a version rolled out without a verdict */
