@@ -176,6 +176,7 @@ static const struct {
     {HOST KEY JSON, 403, API},
     {AS(""), 403, API},
     {AS("admin") ADMIN, 403, API},
+    {AS("system:admin"), 403, API},
     {AS("admin") "X-Groups: a\r\nX-Groups: b\r\n", 403, API},
     {AS("admin") "Origin: http://other.example\r\n", 403, POSTS},
     {AS("admin") "Sec-Fetch-Site: same-site\r\n", 403, POSTS},
@@ -366,6 +367,26 @@ static const struct {
     {"X-Forwarded-Groups: system:masters", 404},
 };
 
+static const struct {
+    const char *options, *groups;
+    int status;
+} listed_groups[] = {
+    {"--ui-group 'team bob'", "team ann, team bob",
+     403}, /* only Bob's team counts, which may look */
+    {"--ui-group 'team bob' --ui-group 'team ann'", "other, team ann", 202},
+    {"--ui-group 'team bob'", "system:masters", 404},
+    {"--ui-group system:masters", "system:masters", 202},
+};
+
+START_TEST(only_the_listed_groups_count)
+{
+    start_operator(TEXT(LOGIN " %s", listed_groups[_i].options));
+    ck_assert_int_eq(ask("POST", HIDDEN "/open",
+                         TEXT(AS("eve") "X-Groups: %s\r\n", listed_groups[_i].groups), GATE),
+                     listed_groups[_i].status);
+}
+END_TEST
+
 START_TEST(a_system_group_counts_only_if_it_is_listed)
 {
     start_operator(_i ? LOGIN " --ui-system-group system:a --ui-system-group system:masters"
@@ -460,6 +481,7 @@ static const struct test tests[] = {
     TEST(flags_choose_the_namespace_and_the_host_names),
     TEST(a_dashboard_without_authentication_obeys_nobody),
     TEST(the_local_dashboard_is_on_loopback_and_can_be_read_only),
+    TEST_EACH(only_the_listed_groups_count, listed_groups),
     TEST_TIMES(a_system_group_counts_only_if_it_is_listed, 2),
     TEST(a_viewer_may_take_no_action),
     TEST_TIMES(a_user_has_the_permissions_of_the_groups_that_the_proxy_names, 2),
