@@ -170,6 +170,36 @@ START_TEST(the_operator_does_not_call_its_own_dashboard)
 }
 END_TEST
 
+static void answer_with_private_page(void *ctx, struct server_call *call)
+{
+    call_answer(call, *(const int *)ctx, "text/plain", "salary=made-up", strlen("salary=made-up"));
+}
+
+static const struct {
+    const char *options;
+    int status;
+    bool is_quoted;
+} pages[] = {
+    {"", 200, false}, {"", 399, false}, {"", 400, true}, {"--profile flagger-1.44", 200, true}};
+
+START_TEST(only_an_error_response_is_quoted)
+{
+    int status = pages[_i].status;
+    const struct server_options listen = {
+        .address = "127.0.0.1", .handler = answer_with_private_page, .ctx = &status};
+    struct server *server;
+    const char *url;
+
+    ck_assert_int_eq(server_start_thread(&listen, &server), 0);
+    url = TEXT("http://127.0.0.1:%u", server_port(server));
+    start_cluster(url, "");
+    live_start_operator(TEXT("--event-webhook %s %s", url, pages[_i].options));
+    WAIT_UNTIL(logged("not avai") && (status == 200 || logged("error sending event to webhook")));
+    ck_assert_msg(logged("made-up") == pages[_i].is_quoted, "%.2000s", live_read("log"));
+    server_stop(server);
+}
+END_TEST
+
 static const struct {
     const char *name, *field, *environment, *refusal;
 } certificates[] = {
@@ -697,6 +727,7 @@ static const struct test tests[] = {
     TEST_TIMES(a_metadata_service_is_refused_without_the_flag, 2),
     TEST_EACH(the_dashboard_asks_only_the_gates_that_the_operator_may_call, reaches),
     TEST(the_operator_does_not_call_its_own_dashboard),
+    TEST_EACH(only_an_error_response_is_quoted, pages),
     TEST_EACH(a_template_verifies_its_server_unless_it_says_otherwise, certificates),
     TEST_EACH(only_a_trusted_api_server_gets_the_token, trusts),
     TEST_TIMES(the_environment_chooses_the_proxy, 2),

@@ -35,7 +35,7 @@ const char *oauth_ask(struct oauth *o, struct http_request *req)
     t.token = o->token = arena_strdup(o->arena, json_text(json, "access_token"));
     if (!why && (r.status != 200 || !t.token || !*t.token))
         why = provider_text(o->arena, "no token was given: status %d: %s", r.status,
-                            r.status == 200 ? "an answer without one" : r.body);
+                            r.status == 200 ? "an answer without one" : http_response_quote(&r));
     life_s = json_int(json, "expires_in", 0);
     if (life_s > 0)
         t.until_ms = o->now_ms + (life_s < LIFE_S_MAX ? life_s : LIFE_S_MAX) * 1000;
