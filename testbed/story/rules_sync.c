@@ -35,12 +35,22 @@ static const char *reason_in(const cJSON *canary)
     return json_text(condition_find(json_get(canary, "status"), "InSync"), "reason");
 }
 
+/* Do both sides run a version that has failed, as after the aborted retry of a failed promotion? */
+static bool primary_runs_failed(struct stage *s, const struct watched *w, const cJSON *canary)
+{
+    const cJSON *status = json_get(canary, "status");
+
+    return strcmp(json_text(status, "phase"), "Failed") == 0 && sides_run_alike(s, w) &&
+           !json_equal(json_get(status, "lastAppliedSpec"), json_get(status, "lastPromotedSpec"));
+}
+
 /* This reason turns a deploy tool red, so it must not appear even for a moment without a cause. */
 static void judge_diverged(struct stage *s, const struct watched *w,
                            const struct simkube_write *write)
 {
     if (write_is_status(write) && strcmp(write->name, w->name) == 0 &&
-        strcmp(reason_in(write->after), "Diverged") == 0 && !release_has(s, BY_HAND))
+        strcmp(reason_in(write->after), "Diverged") == 0 && !release_has(s, BY_HAND) &&
+        !primary_runs_failed(s, w, write->after))
         rule_broken(s, RULE_IN_SYNC, w, "InSync says Diverged, and nobody has changed the primary");
     if (write_is_status(write) && strcmp(write->name, w->name) == 0 && !release_has(s, BY_HAND) &&
         condition_find(json_get(write->after, "status"), "PrimaryChanged"))
@@ -99,7 +109,7 @@ void sync_at_rest(struct stage *s, const struct watched *w)
     if (strcmp(reason, "Diverged") == 0)
         is_right = !alike || failed; /* somebody may have given it the rejected image */
     else if (failed && strcmp(reason, "Reverted") == 0)
-        is_right = alike;
+        is_right = alike && !primary_runs_failed(s, w, stage_canary(s, w->name));
     else if (failed)
         is_right = strcmp(reason, "Rejected") == 0 &&
                    (!alike || release_has(s, PODS_FALL | CLOCK_JUMPS | OTHER_TARGET));

@@ -11,4 +11,5 @@ timeline:
 expect:
   states: [{at: 4m, phase: Failed}, {at: 6m24s, phase: Progressing}]
   phase: Failed
+  inSync: Diverged
   canaryWeight: 0
