@@ -141,6 +141,11 @@ uint64_t simkube_version(const struct simkube *k);
 void simkube_delay_collector(struct simkube *k, int64_t ms);
 /* Let all controllers see a write only so much later, as a busy controller manager does. */
 void simkube_delay_controllers(struct simkube *k, int64_t ms);
+/*
+ * Make a ReplicaSet's status count the pods that its controller has just deleted, as in Kubernetes,
+ * and correct it only `ms` later. With 0, the status is right at once.
+ */
+void simkube_delay_recount(struct simkube *k, int64_t ms);
 /* Ready pods in a namespace whose labels match all members of the object `selector`. */
 size_t simkube_ready_pods(const struct simkube *k, const char *namespace_name,
                           const cJSON *selector);

@@ -471,16 +471,43 @@ static void note_refusal(struct simkube *k, cJSON *status, bool is_refused)
     cJSON_AddItemToArray(json_get(status, "conditions"), condition);
 }
 
+void simkube_delay_recount(struct simkube *k, int64_t ms)
+{
+    k->stale_status_ms = ms;
+}
+
+/* Is the ReplicaSet's status to stay stale for now? If so, schedule its correction. */
+static bool keeps_stale_status(struct simkube *k, const struct sk_object *rs)
+{
+    const struct sk_uid *entry = sk_uid_entry(k, rs->uid);
+
+    if (entry == NULL || k->now_ms >= entry->recount_ms)
+        return false;
+    sk_task_add(k, entry->recount_ms, SK_TASK_REPLICASET, k->replicasets, rs->key, NULL);
+    return true;
+}
+
+/* After a deletion of pods, begin a time of stale status. Returns false if there is to be none. */
+static bool begin_stale_status(struct simkube *k, const struct sk_object *rs)
+{
+    struct sk_uid *entry = sk_uid_entry(k, rs->uid);
+
+    if (entry != NULL)
+        entry->recount_ms = k->now_ms + k->stale_status_ms;
+    return keeps_stale_status(k, rs);
+}
+
 void sk_replicaset_sync(struct simkube *k, const char *key)
 {
     struct sk_object *rs = sk_find(k->replicasets, key);
     int64_t want, count, ready, available, terminating;
     cJSON *tree, *status;
-    bool is_refused = false;
+    bool is_refused = false, is_stale;
 
     if (!rs)
         return;
     sk_object_ref(rs);
+    is_stale = keeps_stale_status(k, rs);
     want = json_int(json_get(rs->tree, "spec"), "replicas", 1);
     count_pods(k, rs, &count, &ready, &available, &terminating);
     if (!rs->deleting && count != want) {
@@ -489,14 +516,15 @@ void sk_replicaset_sync(struct simkube *k, const char *key)
                           NULL, NULL, NULL);
         if (count > want)
             delete_pods(k, rs->uid, count - want);
-        count_pods(k, rs, &count, &ready, &available, &terminating);
+        if (count < want || is_stale || !begin_stale_status(k, rs))
+            count_pods(k, rs, &count, &ready, &available, &terminating);
         is_refused = count < want && !sk_quota_allows_pod(k, rs->ns);
         if (is_refused)
             sk_task_add(k, k->now_ms + QUOTA_RETRY_MS, SK_TASK_REPLICASET, k->replicasets, rs->key,
                         NULL);
     }
-    if (is_counted(rs, count, ready, available) &&
-        is_refused == (sk_condition(rs->tree, "ReplicaFailure") != NULL)) {
+    if (is_stale || (is_counted(rs, count, ready, available) &&
+                     is_refused == (sk_condition(rs->tree, "ReplicaFailure") != NULL))) {
         sk_object_unref(rs);
         return;
     }

@@ -249,8 +249,8 @@ void story_read_options(struct story_reader *s, const struct node *n, struct sto
 
 static void read_world(struct story_reader *s, const struct node *n)
 {
-    static const char *const names[] = {"replicas", "startup", "load", "traffic",
-                                        "direct",   "broken",  NULL};
+    static const char *const names[] = {"replicas", "startup", "load",        "traffic",
+                                        "direct",   "broken",  "staleStatus", NULL};
 
     if (n == NULL)
         return;
@@ -273,6 +273,9 @@ static void read_world(struct story_reader *s, const struct node *n)
         field_leave(&s->r);
         field_enter(&s->r, "startup");
         field_duration(&s->r, node_get(n, "startup"), &s->story->startup_ms);
+        field_leave(&s->r);
+        field_enter(&s->r, "staleStatus");
+        field_duration(&s->r, node_get(n, "staleStatus"), &s->story->stale_status_ms);
         field_leave(&s->r);
     }
     field_leave(&s->r);

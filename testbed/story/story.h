@@ -271,6 +271,7 @@ struct story {
         size_t count;
     } cut;
     ms_t latency_ms, collector_ms; /* of the API server and the garbage collector; 0 = as usual */
+    ms_t stale_status_ms;          /* see simkube_delay_recount() */
     ms_t controller_ms;            /* until controllers see a write; 0 = as usual */
     int64_t utilisation;           /* that autoscalers see; 0 = none */
     const char

@@ -10,6 +10,7 @@
 #include "testbed/story/rules.h"
 #include "engine/least.h"
 #include "testbed/swarm/draft.h"
+#include "testbed/swarm/swarm.h"
 
 #define REST_S 1500 /* after the last thing that happens */
 #define MIN_READY_STREAM 21 /* of the seed's randomness */
@@ -259,6 +260,7 @@ static void write_documents(const struct draft *d, struct strbuf *out)
 static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
 {
     int64_t last = d->release_s * 1000, startup = draft_between(d, 1, 15);
+    const int64_t stale_ms = d->in_place ? swarm_draw_stale_status(seed) : 0;
 
     strbuf_addf(out, "life: v1\ntitle: seed %llu\nseed: %llu\n", (unsigned long long)seed,
                 (unsigned long long)seed);
@@ -273,6 +275,8 @@ static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)
         strbuf_addf(out, ", load: %d", (int)d->load);
     if (d->traffic > 0)
         strbuf_addf(out, ", traffic: %d", (int)d->traffic);
+    if (stale_ms > 0)
+        strbuf_addf(out, ", staleStatus: %dms", (int)stale_ms);
     if (d->starts_broken)
         strbuf_adds(out, ", broken: v1");
     strbuf_adds(out, "}\n");

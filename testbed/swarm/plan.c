@@ -418,6 +418,15 @@ static void draw_in_place_acts(struct rng *r, struct swarm_plan *p)
         draw_pair(r, p, ACT_IDLE, 1, ACT_IDLE);
 }
 
+enum { STALE_STATUS_STREAM = 31 };
+
+int64_t swarm_draw_stale_status(uint64_t seed)
+{
+    struct rng r = rng_init(seed, 0, STALE_STATUS_STREAM);
+
+    return rng_chance(&r, 500000) ? between(&r, 100, 1500) : 0;
+}
+
 void swarm_plan_draw_in_place(struct swarm_plan *plan, uint64_t seed)
 {
     struct rng r = rng_init(seed, 0, 9);
@@ -433,4 +442,5 @@ void swarm_plan_draw_in_place(struct swarm_plan *plan, uint64_t seed)
     plan->no_surge = rng_chance(&r, 300000) && plan->replicas > 1;
     plan->worker = rng_chance(&r, 300000);
     draw_in_place_acts(&r, plan);
+    plan->stale_status = swarm_draw_stale_status(seed);
 }

@@ -569,6 +569,7 @@ int swarm_plan_story(struct arena *arena, const struct swarm_plan *plan, struct 
                                 .utilisation = 60,
                                 .latency_ms = plan->latency,
                                 .collector_ms = plan->collector,
+                                .stale_status_ms = plan->stale_status,
                                 .operators = plan->operators,
                                 .ticks_max = 4,
                                 .specs_max = 2,

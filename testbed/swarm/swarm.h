@@ -60,6 +60,7 @@ enum swarm_provider { SWARM_KUBERNETES, SWARM_ISTIO, SWARM_GATEWAY, SWARM_CONTOU
     X(world, pod_start, MS, 1, 60000, 1000)                                                        \
     X(world, faulty, MS, 0, 3600000, 0)                                                            \
     X(world, collector, MS, 0, 60000, 0)                                                           \
+    X(world, stale_status, MS, 0, 60000, 0)                                                        \
     X(world, command, COMMAND, 0, 5, 0)                                                            \
     X(world, command_request, INT, 0, INT32_MAX, 0)                                                \
     X(faults, conflict, INT, 0, 1000, 0)                                                           \
@@ -156,6 +157,8 @@ int swarm_live(struct swarm *from, const struct swarm_plan *plan, story_tell *te
 void swarm_plan_draw(struct swarm_plan *plan, uint64_t seed);
 /* The plan of that seed, changed into one that releases in place. */
 void swarm_plan_draw_in_place(struct swarm_plan *plan, uint64_t seed);
+/* Draw for how many ms a ReplicaSet's status stays stale in a life in place. Half get 0. */
+int64_t swarm_draw_stale_status(uint64_t seed);
 /* One calm canary: no faults, nobody does anything. */
 void swarm_plan_calm(struct swarm_plan *plan);
 /* Add an act in its place by time; ignored when the plan is full. */
