@@ -48,6 +48,8 @@
 #   flight-0.18.1.db         coalmine operator --record, on coalmine cluster: 45 pods start one at a time, with a deadline of 15 s
 #   run-and-sweep-0.18.1.db  coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db, and the sweep of 0.17.0
 #   audit-0.18.1.db          the audit of 0.17.3
+# Of 0.19.0, without a list of deploys or the mark that its series name pods; the service is `web` of tests/sources/audit_deploy_list.sh:
+#   history-0.19.0.db  coalmine audit tests/golden/stored/history-0.19.0.yaml --prometheus URL --since 26h; and --incident for a deploy and an outage
 # And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -59,7 +61,7 @@ failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
 for name in audit-1 audit-0.17.3 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
     flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3 \
-    audit-0.18.1 history-0.18.1 run-and-sweep-0.18.1 flight-0.18.1; do
+    audit-0.18.1 history-0.18.1 history-0.19.0 run-and-sweep-0.18.1 flight-0.18.1; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -157,6 +159,17 @@ jq -e '.canaries[0] | .stopped == null and (.whyNot | contains("--refresh")) and
     fail "an incident of 0.18.1: $(cat "$work/err" "$work/audit")"
 "$coalmine" "${older[@]}" >"$work/audit" 2>"$work/err"
 jq -e '.canaries[0].history.secondsWithData == 3600' "$work/audit" >/dev/null || fail "a history of 0.18.1: $(cat "$work/err" "$work/audit")"
+# These are the figures that 0.19.0 printed.
+older=(audit tests/golden/stored/history-0.19.0.yaml --history "$work/history-0.19.0.db" --runs 200 -o json)
+"$coalmine" "${older[@]}" >"$work/audit" 2>"$work/err" &&
+    jq -e '.canaries[0] | .history.requests == 984989 and .history.failed == 26667 and (.falseRollbacks.p - 0.105 | fabs) < 0.03 and .fine == false and
+        .deploys.list == null and (.deploys.summary | contains("--refresh"))' "$work/audit" >/dev/null || fail "a history of 0.19.0: $(cat "$work/err" "$work/audit")"
+"$coalmine" "${older[@]}" --incident 2027-01-03T23:43:00Z >"$work/audit" 2>"$work/err" &&
+    jq -e '.canaries[0] | (.answer | startswith("Yes: ")) and .incident.replicaSet == "web-cdffd4447" and .incident.during.failed == 1450' "$work/audit" >/dev/null ||
+    fail "a deploy of 0.19.0: $(cat "$work/err" "$work/audit")"
+"$coalmine" "${older[@]}" --incident 2027-01-04T14:35:00Z >"$work/audit" 2>"$work/err" &&
+    jq -e '.canaries[0] | (.answer | startswith("Yes, if a release")) and .incident.during.failed == 6655' "$work/audit" >/dev/null ||
+    fail "an outage of 0.19.0: $(cat "$work/err" "$work/audit")"
 
 # The same ticks are decided as they were; but an abort, which waited for its turn in the analysis, now comes first.
 "$coalmine" replay "$work/flight-1.db" --output json >"$work/replay" 2>"$work/err"

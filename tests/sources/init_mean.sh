@@ -233,7 +233,7 @@ test_an_incident_that_only_the_mean_shows_is_replayed_and_saved() {
     from=$(date -u -d "@$((now - 7200))" +%FT%TZ)
     init hidden pods
     exits 3 "$coalmine" audit canary.yaml app.yaml "${server_options[@]}" --incident "$from" --runs 100 --save incident.yaml
-    says 'because the metric request-mean-duration fails'
+    says 'request-mean-duration fails. Of healthy releases'
     grep -qE 'latency \(mean\) +20 ms +(7[5-9]|80) ms +40 ms' "$out" || fail "$(cat "$out")"
     exits 0 "$coalmine" test incident.yaml incident-healthy.yaml
     audits '.incident | .end == "recovery" and (.meanLatencyMs | .before < 21 and .during > 75 and .allowed == 40)' \

@@ -11,6 +11,7 @@
 #define HOUR_S 3600
 #define PICTURES_MAX 12
 #define LATENCY_HEIGHT 180
+#define DEPLOYS_HEIGHT 76
 #define ROWS_MAX 10000
 #define TITLE_CHAR_WIDTH 13
 
@@ -132,6 +133,31 @@ static int add_latency(struct drawing *d)
     return LATENCY_HEIGHT;
 }
 
+/* The rows of a Canary's deploys. Audits of an older Coalmine have none. */
+#define FROM_DEPLOYS                                                                               \
+    " FROM audit_canaries, json_each(audit_canaries.json, '$.deploys.list') WHERE canary = ?1 "    \
+    "AND json_each.type = 'object'"
+
+/*
+ * Write each deploy's time, verdict and revert to a data file, as month.gp describes it.
+ * Returns the height that their marks add to the picture.
+ */
+static int add_deploy_marks(struct drawing *d)
+{
+    struct strbuf *data = drawing_file(d, "deploys.dat");
+    sqlite3_stmt *st = drawing_query(
+        d, "SELECT strftime('%s', json_extract(value, '$.at')), ifnull(json_extract(value, "
+           "'$.stopped'), 2), json_extract(value, '$.reverted')" FROM_DEPLOYS " ORDER BY key");
+    int count = 0;
+
+    for (; drawing_next(d, st); count++)
+        strbuf_addf(data, "%lld %d %d\n", (long long)sqlite3_column_int64(st, 0),
+                    sqlite3_column_int(st, 1), sqlite3_column_int(st, 2));
+    sqlite3_finalize(st);
+    drawing_add_number_variable(&d->script, "deploys_height", count > 0 ? DEPLOYS_HEIGHT : 0);
+    return count > 0 ? DEPLOYS_HEIGHT : 0;
+}
+
 static int draw_month(struct drawing *d)
 {
     sqlite3_stmt *st =
@@ -140,6 +166,7 @@ static int draw_month(struct drawing *d)
                          "'False rollbacks: ' || stops || '. Misses: ' || misses || '.' FROM "
                          "audit_canaries WHERE canary = ?1");
     int top = d->style.bare ? 0 : 90;
+    int height;
     bool titled = drawing_next(d, st) && !d->style.bare;
 
     d->style.width = d->style.width ? d->style.width : PICTURE_WIDTH_SWEEP;
@@ -153,7 +180,8 @@ static int draw_month(struct drawing *d)
     add_hours(d, "hours.dat",
               "SELECT at_ms / 1000, rps, 100 * error_rate, 100.0 * rolled_back / max(1, releases) "
               "FROM audit_hours WHERE canary = ?1 ORDER BY at_ms");
-    return drawing_end(d, top + 470 + add_latency(d), month_gp);
+    height = top + 470 + add_deploy_marks(d);
+    return drawing_end(d, height + add_latency(d), month_gp);
 }
 
 int picture_month(sqlite3 *db, const char *name, const struct picture_style *style,
@@ -334,6 +362,43 @@ static void add_section(struct page *p, struct strbuf *out, int64_t canary, cons
     sqlite3_finalize(st);
 }
 
+/* Append a paragraph for each row of `sql`, which has one column of text. */
+static void add_paragraphs(struct page *p, struct strbuf *out, const char *sql)
+{
+    sqlite3_stmt *st = drawing_query(&p->d, sql);
+
+    while (drawing_next(&p->d, st)) {
+        strbuf_adds(out, "<p>");
+        html_add(out, sql_column_text(st, 0));
+        strbuf_adds(out, "</p>\n");
+    }
+    sqlite3_finalize(st);
+}
+
+/* Append the past deploys of the Canary in p->d.keys, or the reason why there are none. */
+static void add_deploys(struct page *p, struct strbuf *out)
+{
+    static const struct page_column columns[] = {{"Deployed (UTC)", PAGE_WORD},
+                                                 {"ReplicaSet", PAGE_WORD},
+                                                 {"Reverted", PAGE_WORD},
+                                                 {"With this policy", PAGE_TEXT},
+                                                 {"Its series show", PAGE_TEXT}};
+
+    add_paragraphs(p, out,
+                   "SELECT json_extract(json, '$.deploys.summary') AS summary FROM audit_canaries "
+                   "WHERE canary = ?1 AND summary IS NOT NULL");
+    page_table(p, out,
+               drawing_query(&p->d,
+                             "SELECT json_extract(value, '$.row[0]'), json_extract(value, "
+                             "'$.row[1]'), json_extract(value, '$.row[2]'), json_extract(value, "
+                             "'$.row[3]'), json_extract(value, '$.row[4]')" FROM_DEPLOYS
+                             " ORDER BY key"),
+               columns, 5, "Deploys", ROWS_MAX);
+    add_paragraphs(p, out,
+                   "SELECT value FROM audit_canaries, json_each(audit_canaries.json, "
+                   "'$.deploys.limits') WHERE canary = ?1 ORDER BY key");
+}
+
 static void add_canaries(struct page *p, const char *name)
 {
     struct strbuf *out = page_slot(p, "canaries");
@@ -355,6 +420,7 @@ static void add_canaries(struct page *p, const char *name)
                     "Traffic, errors and latency of the service over time",
                     "A dot marks an hour with false rollbacks. It grows with "
                     "their share.");
+        add_deploys(p, out);
     }
     sqlite3_finalize(st);
     if (shown == 0 && name)

@@ -24,7 +24,7 @@ static const char schema[] =
     "CREATE TABLE canaries (number INTEGER PRIMARY KEY, object UNIQUE, why_not, obstacle);"
     "CREATE TABLE results (number INTEGER PRIMARY KEY, verdict, excess, false_rollbacks, name,"
     " label, data, stops, misses, catches, detects, broken, change, failed, undone, caught, takes,"
-    " false_alarms, pods, lack, remarks, details, figures, context, json);"
+    " false_alarms, pods, lack, remarks, details, figures, context, deploys, no_deploys, json);"
     "CREATE TABLE targets (ns, name, PRIMARY KEY (ns, name)) WITHOUT ROWID;"
     "CREATE INDEX by_namespace ON objects (ns);"
     "CREATE INDEX by_target ON objects (" SCALED_NAME ") WHERE " IS_SCALER ";"
@@ -504,8 +504,8 @@ void spool_add_first(struct spool *s, const struct document *canary, const char 
 
 void spool_add_result(struct spool *s, const struct audit_result *r)
 {
-    sqlite3_stmt *st =
-        begin(s, "INSERT INTO results VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)");
+    sqlite3_stmt *st = begin(
+        s, "INSERT INTO results VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)");
 
     sqlite3_bind_int64(st, 1, (int64_t)r->number);
     sqlite3_bind_int(st, 2, (int)r->verdict);

@@ -114,13 +114,15 @@ enum result_text {
     RESULT_CAUGHT,
     RESULT_TAKES,
     RESULT_FALSE_ALARMS,
-    RESULT_PODS,    /* the line below that table on the time that its pods add; or empty */
-    RESULT_LACK,    /* of a Deployment without figures: its obstacle's code; else empty */
-    RESULT_REMARKS, /* the sentences that always follow the table, one on each line */
-    RESULT_DETAILS, /* all sentences */
-    RESULT_FIGURES, /* for the report: the table of advice_add_comparison() */
-    RESULT_CONTEXT, /* for the report: the sentences that do not repeat that table */
-    RESULT_JSON,    /* the members of its object, without braces */
+    RESULT_PODS,       /* the line below that table on the time that its pods add; or empty */
+    RESULT_LACK,       /* of a Deployment without figures: its obstacle's code; else empty */
+    RESULT_REMARKS,    /* the sentences that always follow the table, one on each line */
+    RESULT_DETAILS,    /* all sentences */
+    RESULT_FIGURES,    /* for the report: the table of advice_add_comparison() */
+    RESULT_CONTEXT,    /* for the report: the sentences that do not repeat that table */
+    RESULT_DEPLOYS,    /* the lines of its list of past deploys; or empty */
+    RESULT_NO_DEPLOYS, /* the sentence that replaces that list; or empty */
+    RESULT_JSON,       /* the members of its object, without braces */
     RESULT_TEXTS
 };
 

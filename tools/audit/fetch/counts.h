@@ -31,4 +31,21 @@ int counts_fetch_latency(struct fetching *f, const struct fetch_plan *plan, stru
  */
 int counts_fetch_requests(struct fetching *f, const struct fetch_plan *plan, struct history *h);
 
+/* ---- the deploys of a period (deploys.c, fetch.c) ---- */
+
+/*
+ * Fill in request->deploys for the service's history `h`. If the store refuses a query, the list
+ * says so, and `of_period` stays usable. Returns 0 or -ENOMEM.
+ */
+int deploys_fetch(const struct fetching *of_period, const struct fetch_request *request,
+                  const struct fetch_plan *plan, const struct history *h);
+/*
+ * Add the history of `set` to request->versions if it has requests, and record in f->counted how it
+ * counts first errors. `plan` and request->suspect_pods must select its pods. Returns 0 or -Exxx.
+ */
+int fetch_suspect(struct fetching *f, const struct fetch_request *request,
+                  const struct fetch_plan *plan, struct replica_set set);
+/* Return the selector that tells whether there are any requests. */
+const char *fetch_main_selector(const struct primary_series *s);
+
 #endif

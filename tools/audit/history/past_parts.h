@@ -50,6 +50,13 @@ bool past_has_a_mean(const struct history *h);
 const char *past_metric_names(struct whatif_setup *s, const struct primary_series *series,
                               const struct history *h);
 
+/*
+ * Store the histories of `list` beside the service's, and add the list to `survey`
+ * (past_deploys.c). Returns 0, -ENOMEM or -EIO.
+ */
+int past_put_deploys(struct sqlite3 *db, struct arena *arena, const struct history_label *service,
+                     const char *own_key, const struct deploy_list *list, cJSON *survey);
+
 /* ---- what a loaded history has counted (past_first_errors.c, past_probes.c) ---- */
 
 /* Set how many first errors the setup's model loses, so that each is lost once. */

@@ -11,6 +11,8 @@
 #define SLOWER_MEAN 1.5                   /* times the usual one ... */
 #define SLOWER_SLOTS 5                    /* ... in so many slots in a row is no chance */
 #define MEAN_REQUESTS 100                 /* the mean of fewer may be so high by chance */
+#define CLEAR_DEVIATIONS 5
+#define FEW_HITS 3
 #define SIGNALS_MAX (HISTORY_BOUNDS_MAX + 1)
 
 /* Requests that failed, or that were slower than one bound. */
@@ -288,6 +290,47 @@ bool incident_period_is_worse(const struct history *h, struct slots slots,
                             usual.signals[0].limit) ||
            (usual_ms > 0 && incident_period_sum(h, slots, HISTORY_TIMED) >= MEAN_REQUESTS &&
             history_mean_ms(h, slots.first, slots.end) > SLOWER_MEAN * usual_ms);
+}
+
+/* ---- a fault at an unknown time ---- */
+
+/* Return by how many standard deviations the hits in `slots` exceed the limit, less a few hits. */
+static double clarity_of(const struct history *h, const struct signal *s, struct slots slots)
+{
+    const struct tally t = tally_of(h, s, slots);
+
+    return (t.hits - s->limit * t.all - FEW_HITS) / stat_sqrt(s->limit * t.all + 1);
+}
+
+/* Cut off the first slots of a run while they are far milder than the whole, as by chance. */
+static struct slots without_mild_start(const struct history *h, struct signal s, struct slots run)
+{
+    const struct tally t = tally_of(h, &s, run);
+    struct slots rest;
+
+    s.limit = t.hits / t.all / 3 > s.limit ? t.hits / t.all / 3 : s.limit;
+    rest = find_stretch(h, &s, run);
+    return rest.first < rest.end ? (struct slots){rest.first, run.end} : run;
+}
+
+struct slots incident_period_clearest(const struct history *h, struct slots usual, struct slots in,
+                                      bool *ret_is_slow)
+{
+    struct slots clearest = {in.end, in.end};
+    struct search x = {.h = h};
+    double highest = CLEAR_DEVIATIONS;
+
+    add_signals(&x, usual);
+    *ret_is_slow = false;
+    for (uint32_t i = 0; i < x.signal_count && (*ret_is_slow || clearest.first == in.end); i++)
+        for (struct slots run = find_stretch(h, &x.signals[i], in); run.first < run.end;
+             run = find_stretch(h, &x.signals[i], (struct slots){run.end, in.end}))
+            if (clarity_of(h, &x.signals[i], run) > highest) {
+                highest = clarity_of(h, &x.signals[i], run);
+                clearest = without_mild_start(h, x.signals[i], run);
+                *ret_is_slow = i > 0;
+            }
+    return clearest;
 }
 
 /* ---- requests that vanish ---- */

@@ -59,6 +59,13 @@ ms_t incident_period_earlier(const struct history *h, const struct incident_peri
  */
 bool incident_period_is_worse(const struct history *h, struct slots slots,
                               const struct history *other, struct slots other_slots);
+/*
+ * Find the run of slots within `in` that is most clearly worse than `usual`, or return an empty
+ * range. It must stand out so far that hours of chance do not explain it. Errors come first;
+ * `*ret_is_slow` says whether the run has slow requests instead.
+ */
+struct slots incident_period_clearest(const struct history *h, struct slots usual, struct slots in,
+                                      bool *ret_is_slow);
 /* Turn each slot in `slots` into a gap if it is clearly worse than the rest. */
 void incident_period_drop_bad(struct history *h, struct slots slots);
 /* The sum of a column over the slots that have data. */

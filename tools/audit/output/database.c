@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "adapters/store/sql.h"
+#include "tools/audit/output/deploys.h"
 #include "tools/audit/output/gains.h"
 
 bool audit_db_clear(sqlite3 *db)
@@ -95,6 +96,10 @@ static bool add_audit(sqlite3 *db, const struct audit *a)
     bool ok;
 
     audit_add_title(&title, a);
+    if (a->deploys.listed > 0) {
+        deploys_add_headline(&summary, &a->deploys);
+        strbuf_adds(&summary, a->totals.first < a->count ? " " : "");
+    }
     if (a->totals.first < a->count)
         audit_add_summary(&summary, a, &a->existing);
     else

@@ -6,6 +6,7 @@
 #include "adapters/base/time.h"
 #include "engine/calendar.h"
 #include "engine/duration.h"
+#include "tools/audit/output/deploys.h"
 #include "tools/audit/output/gains.h"
 #include "tools/check/blind.h"
 #include "tools/whatif/first_errors.h"
@@ -577,6 +578,8 @@ bool audit_describe(const struct audit *a, const struct audit_entry *e,
         stale_add_lines(&texts[RESULT_REMARKS], &e->stale);
         stale_add_lines(&texts[RESULT_DETAILS], &e->stale);
     }
+    if (e->deploys)
+        deploys_describe(texts, a, e, s);
     stale_add_json(json, &e->stale);
     strbuf_addf(json, ",\"refit\":%s", needs_refit(e) ? "true" : "false");
     add_notes(&texts[RESULT_DETAILS], s->plan.notes);

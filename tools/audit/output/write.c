@@ -1,6 +1,7 @@
 /* A whole audit as a table, and as JSON. */
 #include <string.h>
 
+#include "tools/audit/output/deploys.h"
 #include "tools/audit/output/gains.h"
 #include "adapters/base/chars.h"
 #include "adapters/base/quote.h"
@@ -369,6 +370,7 @@ static bool write_verdicts(FILE *out, const struct audit *a, bool wide, bool exi
     }
     fputs("\n", out);
     ok = write_table(&t, a) && ok;
+    deploys_write(out, a);
     if (has_figures(c))
         fprintf(out,
                 "lowest error rate caught: on top of the usual errors, %g%% of the time.\n"
@@ -406,11 +408,15 @@ bool audit_write_text(FILE *out, const struct audit *a, bool wide)
     struct strbuf text = STRBUF_INIT;
     bool ok = true;
 
+    if (a->deploys.listed > 0) {
+        deploys_add_headline(&text, &a->deploys);
+        ok = write_paragraph(out, &text, "\n\n");
+    }
     if (c->first_with_figures > 0 || (c->first > 0 && !judges_all)) {
         gains_add_headline(&text, a);
         if (c->first_with_figures > 0)
             audit_add_synthetic(&text, &c->synthetic);
-        ok = write_paragraph(out, &text, "\n\n");
+        ok = write_paragraph(out, &text, "\n\n") && ok;
     }
     if (!has_verdicts) {
         audit_add_title(&text, a);
@@ -420,6 +426,8 @@ bool audit_write_text(FILE *out, const struct audit *a, bool wide)
          (judges_all || write_lacks(out, a));
     if (has_verdicts)
         ok = ok && write_verdicts(out, a, wide, !judges_all);
+    else
+        deploys_write(out, a);
     if (c->first_with_figures > 0)
         write_next_step(out, a);
     return ok;
