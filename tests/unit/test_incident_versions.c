@@ -30,9 +30,10 @@ START_TEST(a_suspect_began_near_the_incident_and_served_during_it)
     const struct incident_period period = {.before = {FROM - 60, FROM},
                                            .during = {FROM, FROM + 30}};
     struct history service = history_of((struct slots){0, MINUTES});
-    struct recorded_versions versions = {
-        1,
-        {{.replica_set = "web-1", .history = history_of(releases[_i].served), .of_target = true}}};
+    struct recorded_versions versions = {.count = 1,
+                                         .items = {{.replica_set = "web-1",
+                                                    .history = history_of(releases[_i].served),
+                                                    .of_target = true}}};
     const struct deploys found =
         versions_find_deploys(&versions, &service, &period, incident_slot_ms(&service, FROM));
 
