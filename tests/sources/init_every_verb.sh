@@ -50,7 +50,7 @@ ask_the_page() {
     kill "$page"
     wait "$page"
     rm url
-    jq -r .healthyService <<<"$answer" | grep -q -- "healthy service: ${service//tests\/series.yaml/canary.yaml}" || fail "the page has $(jq .healthyService <<<"$answer")"
+    jq -r .healthyService <<<"$answer" | grep -q -- "healthy service: ${service//tests\/web-series.yaml/canary.yaml}" || fail "the page has $(jq .healthyService <<<"$answer")"
     jq -e '.run.canaries[0].phase == "Succeeded" and .chances.falseRollback.p < 0.05' <<<"$answer" >/dev/null ||
         fail "the page says $(jq -c '[.why, .run.canaries, .chances]' <<<"$answer")"
 }
@@ -73,8 +73,8 @@ for name in fast slow quiet; do
         fail "the tutorial's commands: $(cat said)"
     ! grep -rq MetricSeries deploy || fail 'the measurement would be applied'
     folders=(deploy tests)
-    service=$(sed -n 's/^  requests: \([0-9.]*\).*/\1/p' tests/series.yaml | awk '{ print $1 + 0 }')
-    service+=" req/s (tests/series.yaml); latency $(sed -n 's/.*p50: \([0-9.]*ms\).*p99: \([0-9.]*ms\).*/p50 \1 and p99 \2/p' tests/series.yaml) (tests/series.yaml)"
+    service=$(sed -n 's/^  requests: \([0-9.]*\).*/\1/p' tests/web-series.yaml | awk '{ print $1 + 0 }')
+    service+=" req/s (tests/web-series.yaml); latency $(sed -n 's/.*p50: \([0-9.]*ms\).*p99: \([0-9.]*ms\).*/p50 \1 and p99 \2/p' tests/web-series.yaml) (tests/web-series.yaml)"
     ask_all
     folders=(deploy)
     service=".* req/s (default); $("$coalmine" simulate deploy 2>&1 | grep -o 'latency p50 .*(assumed')"

@@ -46,6 +46,7 @@ init() { "$coalmine" init "$dir/app.yaml" --metrics-server http://prometheus:909
 
 for name in "${servers[@]}"; do
     write_app "$name"
+    rm -f "$dir/series.yaml"
     init --prometheus "$address" --queries --save-series "$dir/series.yaml" >"$dir/$name.yaml"
     init --prometheus "$address" >"$dir/named.yaml"
     "$coalmine" test --require-expect "$dir/named.yaml" "$dir/series.yaml" >"$dir/out" 2>&1 || fail "$name with named series: $(cat "$dir/out")"
@@ -60,11 +61,22 @@ for name in "${servers[@]}"; do
 done
 
 write_app quiet
+rm "$dir/series.yaml"
 init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
 grep -q '^  latency: {mean: 101ms}' "$dir/series.yaml" || fail "a quiet service is measured over all six hours: $(cat "$dir/said" "$dir/series.yaml")"
 
 # Users made 100 requests in 30 seconds.
 write_app flask
+refuses() { # HINT: the file is another service's
+    cp "$dir/series.yaml" "$dir/before.yaml"
+    init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
+    [ $? = 4 ] && grep -qF "such as $dir/$1;" "$dir/said" || fail "another service's file: $(cat "$dir/said")"
+    cmp "$dir/series.yaml" "$dir/before.yaml" || fail "another service's series were replaced"
+}
+refuses flask-series.yaml
+sed -i 's/^  name: quiet/  name: flask/; s/^  namespace: shop/  namespace: staging/' "$dir/series.yaml"
+refuses shop-flask-series.yaml
+sed -i '/^  namespace: staging/d' "$dir/series.yaml" # it then fits any namespace
 init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
 grep -q '^  requests: 3.33 ' "$dir/series.yaml" || fail "the usual traffic: $(cat "$dir/series.yaml")"
 grep -qx '  errors: 2.00%' "$dir/series.yaml" || fail "two of them failed: $(cat "$dir/series.yaml")"
