@@ -106,7 +106,7 @@ test_options_come_before_the_measurement() {
 test_a_query_in_doubt_earns_no_verdict() {
     local pods='container_id=~"/k8s/prod/shop-[b-z2-9]+-[a-z0-9]+/.*"'
     steps "{name: errors, thresholdRange: {max: 1}, query: '100 * (sum(rate(requests_total{$pods, code=~\"5..\"}[1m])) or vector(0)) / sum(rate(requests_total{$pods}[1m]))'}" >c.yaml
-    exits 0 "$coalmine" test c.yaml
+    exits 1 "$coalmine" test c.yaml
     says 'not tested'
     exits 0 "$coalmine" simulate c.yaml --errors 50%
     tail -n 1 "$out" | grep -q '^? prod/shop: not known'
@@ -170,17 +170,14 @@ test_every_command_reads_the_configuration() {
     says '80 req/s (s.yaml)'
 }
 
-test_a_scenario_says_that_it_keeps_its_own_service() {
+test_a_scenario_keeps_its_own_traffic_but_takes_the_scrape_interval() {
     printf 'canary: {analysis: {interval: 1m, stepWeights: [50], metrics: [%s]}}\nmodel: {requests: 50}\nexpect: {phase: Succeeded}\n' "$rate" >s.yaml
+    exits 0 "$coalmine" test s.yaml --rps 5
+    says '--rps does not apply to a scenario'
     echo 'scrapeInterval: 1m' >.coalmine.yaml
     exits 0 "$coalmine" simulate s.yaml
-    says 'the scenario assumes a scrape every 15s, but .coalmine.yaml says 1m'
-    exits 0 "$coalmine" test s.yaml --rps 5
-    says 'the scenario assumes a scrape every 15s'
-    says '--rps does not apply to a scenario'
-    sed -i 's/requests: 50/&, scrape: 1m/' s.yaml
+    says '(rolled back)'
     exits 1 "$coalmine" test s.yaml
-    does_not_say 'assumes a scrape'
 }
 
 test_an_option_without_effect_is_named() {
@@ -232,7 +229,7 @@ test_tune_advises_nothing_that_test_fails() {
 test_a_stop_by_a_query_of_both_versions_is_not_known() {
     local all='namespace="prod"'
     steps "{name: errors, thresholdRange: {max: 1}, query: '100 * (sum(rate(requests_total{$all, code=~\"5..\"}[1m])) or vector(0)) / sum(rate(requests_total{$all}[1m]))'}" >c.yaml
-    exits 0 "$coalmine" test c.yaml
+    exits 1 "$coalmine" test c.yaml
     says 'not tested'
     exits 0 "$coalmine" simulate c.yaml --errors 50%
     says '? prod/shop: not known: a cluster may promote it'

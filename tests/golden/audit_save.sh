@@ -183,7 +183,7 @@ test_the_saved_files_refer_to_the_series() {
         spec: {series: [{name: istio_requests_total, labels: {destination_workload: [], response_code: []}}]}}'
     own_query '=~"5.."'
     save 0 deploy
-    says 'coalmine init deploy --prometheus URL --save-series tests/series.yaml'
+    says 'coalmine init deploy --prometheus URL --save-series tests/checkout-series.yaml'
     for place in tests elsewhere; do
         rm -r tests
         mkdir -p tests $place
@@ -224,12 +224,11 @@ test_a_new_manual_step_gets_the_lines_that_approve_it() {
     follow_the_advice
 }
 
-test_a_new_rollback_webhook_or_other_metric_gets_its_line() {
+test_a_new_rollback_webhook_changes_nothing_and_another_metric_gets_its_line() {
     canary
     save 0 deploy
     canary <<<'    webhooks: [{name: stop, type: rollback, url: "http://tester/rollback/check"}]'
-    tests 1
-    says 'hooks: {stop: closed}'
+    both_pass
     canary <<<'      - {name: memory, query: "sum(container_memory_usage_bytes)", thresholdRange: {max: 500}}'
     tests 3
     says 'memory: 250'

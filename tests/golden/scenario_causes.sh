@@ -109,17 +109,17 @@ test_stated_gaps_pass() {
 test_a_rollback_webhook_needs_a_stated_answer() {
     local hook=rollback
     rate 80 97
-    is_doubted 'hooks: {stop: closed}'
-    rate 80 97 'hooks: {stop: {at: {3m: open}}}'
-    is_doubted 'answered 200 by default'
-    rate 99 97 'hooks: {stop: closed}'
+    exits 1 "$coalmine" test s.yaml
+    says 'its bound (min 80%) lets 97.00% pass'
+    does_not_say ': open'
+    rate 99 97
     passes "$breach"
+    expect='phase: Failed, finished: {after: 2m}' rate 80 97 'hooks: {stop: {at: {3m: open}}}'
+    passes 'rolled back because webhook stop asked for it'
     rate 80 97 'hooks: {stop: [closed, open]}'
     passes 'rolled back because webhook stop asked for it'
-    scenario 80
-    exits 0 "$coalmine" test --require-expect s.yaml
-    says 'rolled back because webhook stop asked for it'
-    says 'answered 200 by default'
+    expect='phase: Succeeded' scenario 80
+    passes promoted
 }
 
 test_an_unknown_answer_of_a_webhook_points_to_statuses() {

@@ -10,10 +10,10 @@ model:
   # outages: [{from: 0s, to: 1h}]              # of the metric server
 # metrics: {METRIC: [100, 92]}     # one value per check; the last repeats
 # metrics: {METRIC: {during: [{from: 2m, to: 4m, is: 92}], otherwise: 100}}
-# hooks: {WEBHOOK: 500}            # other webhooks answer 200
+# hooks: {WEBHOOK: 500}            # the others let the release go on
 # hooks: {WEBHOOK: [500, 200]}     # one answer per call
 # hooks: {GATE: {at: {0s: closed, 10m: open}}}
-# hooks: {ROLLBACK_HOOK: closed}   # otherwise it rolls every release back
+# hooks: {ROLLBACK_HOOK: open}     # it asks for a rollback
 # world: {revisions: {v2: {startup: never}}}   # its pods never get ready
 # timeline: [{at: 0s, deploy: v2}, {at: 2m, pods: {canary: restarting}}]
 # timeline: [{at: 0s, deploy: v2}, {at: 2m, deploy: v3}]

@@ -112,28 +112,19 @@ static void add_options(struct strbuf *out, const struct audit *a)
 
 /* ---- what a history does not tell ---- */
 
-/* Append a YAML entry with a comment. `*heading` is written before the first entry only. */
-static void add_entry(struct strbuf *out, const char **heading, const char *name, const char *value,
-                      const char *comment)
-{
-    strbuf_addf(out, "%s  ", *heading);
-    yaml_write_text(out, name);
-    strbuf_addf(out, ": %s  # %s\n", value, comment);
-    *heading = "";
-}
-
 static void add_assumptions(struct strbuf *out, const struct saved_incident *saved)
 {
     const struct analysis_spec *a = &saved->setup->source.canary.spec.analysis;
-    const char *metrics = "metrics:\n";
-    const char *hooks = "hooks:\n";
+    const char *heading = "metrics:\n";
 
-    for (uint32_t i = 0; i < a->metric_count; i++)
-        if (saved->why_good[i])
-            add_entry(out, &metrics, a->metrics[i].name, "good", saved->why_good[i]);
-    for (uint32_t i = 0; i < a->hook_count; i++)
-        if (a->hooks[i].type == HOOK_ROLLBACK)
-            add_entry(out, &hooks, a->hooks[i].name, "closed", "nobody asks for a rollback");
+    for (uint32_t i = 0; i < a->metric_count; i++) {
+        if (!saved->why_good[i])
+            continue;
+        strbuf_addf(out, "%s  ", heading);
+        yaml_write_text(out, a->metrics[i].name);
+        strbuf_addf(out, ": good  # %s\n", saved->why_good[i]);
+        heading = "";
+    }
 }
 
 static void add_approvals(struct strbuf *out, const struct spec *spec)
