@@ -132,6 +132,7 @@ test_without_buckets_one_metric_gets_that_bound() {
 test_the_summary_promises_what_sweep_finds() {
     local name mode slowdown
     for name in pay sleepy quick tail summary; do
+        rm -f series.yaml
         for mode in "${modes[@]}"; do
             init $name "$mode" --save-series series.yaml
             slowdown=$(tr -s ' \n' ' ' <summary | sed -n 's/.* \([0-9][0-9]*\) times the latency.*/\1/p')

@@ -76,7 +76,7 @@ test_a_slow_route_is_named_with_a_filter_that_works() {
     does_not_say 'leave these out'
     grep 'requests: 20 ' series.yaml
     grep 'mean: 39ms' series.yaml
-    exits 0 "$coalmine" test deploy series.yaml
+    exits 0 "$coalmine" test -n routes deploy series.yaml
 }
 test_filters_are_read_as_the_operator_reads_them() {
     canary 'ignore.path = /metrics, /events*'
