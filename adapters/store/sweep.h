@@ -48,7 +48,7 @@ struct sweep_data {
     size_t best_count;
     size_t ties; /* how many settings are as accurate, including this one */
     bool best_is_written;
-    const char *caveat; /* a sentence on its false rollbacks with scrapes, or "" */
+    const char *caveat; /* sentences on what scrapes and pods change, or "" */
     /* Some setting promotes at most 5 % of the bad releases that are hardest to tell. */
     bool recommends;
     bool is_one_sided;             /* all releases fall on one side of a swept bound */

@@ -26,7 +26,7 @@ page shares inplace
 says "$image:1.2.0 was caught and rolled back after 33s, at one of six pods (17%)"
 says "$image:1.1.0 → $image:1.2.0"
 says 'The release of 2026-12-28 at 01:31:30 UTC'
-says '13s request-success-rate 17% 95 99 fail 23s request-success-rate 17% 95 99 fail 33s'
+says '13s (01:31:43) request-success-rate 17% 95 99 fail 23s (01:31:53) request-success-rate 17% 95 99 fail 33s'
 says 'default/inplace --at 2026-12-28T01:31:30Z'
 page shares pods
 says 'after 50s, at one of seven pods (14%)'

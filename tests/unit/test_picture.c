@@ -266,7 +266,7 @@ static int draw_nothing(void *self, const struct picture *p, struct strbuf *ret_
     return d->rc;
 }
 
-static const struct page_origin simulated;
+static const struct page_origin simulated = {.file = "run.db"};
 
 START_TEST(a_page_tells_the_verdict_and_why)
 {

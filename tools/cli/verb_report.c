@@ -358,13 +358,12 @@ static int write_page(struct report *r)
     struct page_artist artist = {.draw = gnuplot_is_installed() ? draw_svg : NULL,
                                  .output = gnuplot_output(PICTURE_SVG)};
     struct strbuf page = STRBUF_INIT;
-    int rc =
-        r->of_audit ? page_audit(&page, r->db, args_get(r->args, "canary", NULL), &artist, r->error,
-                                 sizeof r->error)
-        : r->of_sweep
-            ? page_sweep(&page, r->db, &r->sweep, &r->choice, &artist, r->error, sizeof r->error)
-            : page_run(&page, r->db, r->run, r->canary, &r->origin, &artist, r->error,
-                       sizeof r->error);
+    int rc = r->of_audit   ? page_audit(&page, r->db, args_get(r->args, "canary", NULL), &artist,
+                                        r->error, sizeof r->error)
+             : r->of_sweep ? page_sweep(&page, r->db, &r->sweep, &r->choice, &r->origin, &artist,
+                                        r->error, sizeof r->error)
+                           : page_run(&page, r->db, r->run, r->canary, &r->origin, &artist,
+                                      r->error, sizeof r->error);
 
     if (rc == 0)
         rc = put_in_place(r, &page);
@@ -465,7 +464,7 @@ static int choose_release(struct report *r)
 
 static int run(const struct args *args)
 {
-    struct report r = {.args = args, .file = args->values[0]};
+    struct report r = {.args = args, .file = args->values[0], .origin.file = args->values[0]};
     int rc = read_format(&r);
 
     if (rc != 0)

@@ -6,6 +6,8 @@
 
 #include "adapters/base/base64.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/shell_word.h"
+#include "adapters/base/time.h"
 #include "adapters/store/sql.h"
 #include "engine/num.h"
 #include "engine/text.h"
@@ -121,6 +123,19 @@ int page_end(struct page *p, struct strbuf *out, const char *template)
     return rc == 0 && out->failed ? -ENOMEM : rc;
 }
 
+void page_add_command(struct page *p, const struct page_origin *origin, const char *view)
+{
+    struct strbuf text = STRBUF_INIT;
+
+    if (origin->command)
+        strbuf_adds(&text, origin->command);
+    else
+        strbuf_addf(&text, "sqlite3 -box %s \"SELECT * FROM %s\"", shell_word(origin->file).text,
+                    view);
+    html_add(page_slot(p, "again"), strbuf_str(&text));
+    strbuf_release(&text);
+}
+
 /* ---- pictures ---- */
 
 /* The fonts of a reader who does not have ours. */
@@ -210,6 +225,16 @@ void page_fact(struct strbuf *out, const char *name, const char *value)
     strbuf_adds(out, "</dd></div>\n");
 }
 
+static void add_time_of_day(const struct page *p, struct strbuf *b, double seconds)
+{
+    char date[KUBE_TIME_MAX];
+
+    if (p->start_ms == 0)
+        return;
+    kube_time_format(date, p->start_ms + (int64_t)(seconds * 1000));
+    strbuf_addf(b, " (%.8s)", date + strlen("2024-01-01T"));
+}
+
 static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,
                       enum page_kind kind)
 {
@@ -222,6 +247,10 @@ static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,
     switch (kind) {
     case PAGE_DURATION:
         drawing_add_duration_text(b, value);
+        break;
+    case PAGE_MOMENT:
+        drawing_add_duration_text(b, value);
+        add_time_of_day(p, b, value);
         break;
     case PAGE_PERCENT:
         strbuf_addf(b, "%.2f%%", value * 100);
@@ -245,6 +274,7 @@ static const char *class_of(enum page_kind kind)
     case PAGE_WORD:
         return " class=\"clock\"";
     case PAGE_DURATION:
+    case PAGE_MOMENT:
     case PAGE_PERCENT:
     case PAGE_NUMBER:
         return " class=\"number\"";

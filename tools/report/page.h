@@ -18,8 +18,10 @@ struct page_artist {
     const char *output;
 };
 
-/* What a recorded release adds to the page of a run. Both are NULL for a simulation. */
+/* Where a page's figures come from. `change` and `command` are NULL except for a recorded release.
+ */
 struct page_origin {
+    const char *file;    /* the database, as the user has named it */
     const char *change;  /* "app:1 → app:2" */
     const char *command; /* that prints the page's figures */
     bool is_chosen;      /* the user asked for this run, so no comparison comes first */
@@ -33,8 +35,8 @@ int page_run(struct strbuf *out, struct sqlite3 *db, int64_t run, int64_t canary
              const struct page_origin *origin, const struct page_artist *artist, char *reterr,
              size_t reterr_size);
 int page_sweep(struct strbuf *out, struct sqlite3 *db, const struct sweep_data *sweep,
-               const struct sweep_choice *choice, const struct page_artist *artist, char *reterr,
-               size_t reterr_size);
+               const struct sweep_choice *choice, const struct page_origin *origin,
+               const struct page_artist *artist, char *reterr, size_t reterr_size);
 
 /* ---- for the pages themselves ---- */
 

@@ -18,6 +18,7 @@ struct page {
         struct strbuf text; /* HTML */
     } slots[PAGE_SLOTS_MAX];
     size_t slot_count;
+    int64_t start_ms; /* the date at 0s of a run; 0 = it has none */
     void (*add_settings)(struct page *p, struct strbuf *out, int64_t cell); /* for PAGE_SETTINGS */
     int rc;                                                                 /* of a picture */
 };
@@ -36,6 +37,9 @@ typedef int page_drawing(sqlite3 *db, const void *of, const struct picture_style
 void page_figure(struct page *p, struct strbuf *out, page_drawing *drawing, const void *of,
                  const char *alt, const char *caption);
 
+/* Fill the footer with the command that prints the page's figures, which `view` has. */
+void page_add_command(struct page *p, const struct page_origin *origin, const char *view);
+
 /* Below, texts are plain: they are escaped here. */
 void page_fact(struct strbuf *out, const char *name, const char *value);
 
@@ -43,6 +47,7 @@ enum page_kind {
     PAGE_TEXT,
     PAGE_WORD,     /* a text that is not broken over lines */
     PAGE_DURATION, /* seconds as 1m30s */
+    PAGE_MOMENT,   /* the same since the start, with the time of day if that is known */
     PAGE_PERCENT,  /* a share */
     PAGE_NUMBER,
     PAGE_SETTINGS, /* a cell of a sweep */

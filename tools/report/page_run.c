@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "adapters/base/strbuf.h"
+#include "adapters/base/time.h"
 #include "adapters/store/sql.h"
+#include "sim/run.h"
 #include "tools/report/assumed.h"
 #include "tools/report/page_cause.h"
 #include "tools/report/page_comparison.h"
@@ -62,6 +64,40 @@ static void add_pod_facts(struct page *p, struct strbuf *out, int weight_max)
     strbuf_release(&text);
 }
 
+/* Add the date at which the run starts, unless it is the simulator's arbitrary one. */
+static void add_start(struct page *p, struct strbuf *out)
+{
+    const int64_t ms =
+        (int64_t)drawing_number(&p->d, "SELECT epoch_ms FROM runs WHERE run = ?1", 0);
+    char date[KUBE_TIME_MAX];
+
+    if (ms <= 0 || ms == SIM_EPOCH_MS)
+        return;
+    p->start_ms = ms;
+    kube_time_format(date, ms);
+    *strchr(date, 'T') = ' ';
+    date[strcspn(date, "Z")] = '\0';
+    page_fact(out, "start (all times are UTC)", date);
+}
+
+static void add_rollback_rule(struct page *p, int threshold)
+{
+    struct strbuf *out = page_slot(p, "rule");
+
+    if (drawing_number(
+            &p->d,
+            "SELECT 1 FROM events WHERE run = ?1 AND canary = ?2 AND rollout = " LAST_ROLLOUT
+            " AND event = 'RB_WATCH'",
+            0) > 0)
+        strbuf_addf(out,
+                    "In the bake time, one failed check rolls the release back. The threshold (%d) "
+                    "applies only to the steps before it.",
+                    threshold);
+    else
+        strbuf_addf(out, "The release is rolled back when failed checks reach the threshold (%d).",
+                    threshold);
+}
+
 static void add_facts(struct page *p)
 {
     struct strbuf *out = page_slot(p, "facts");
@@ -90,8 +126,8 @@ static void add_facts(struct page *p)
                           st, 7);
         if (strcmp(sql_column_text(st, 8), "default") != 0)
             page_fact(out, "profile", sql_column_text(st, 8));
-        struct strbuf *threshold = page_slot(p, "threshold");
-        strbuf_addf(threshold, "%d", sqlite3_column_int(st, 3));
+        add_start(p, out);
+        add_rollback_rule(p, sqlite3_column_int(st, 3));
     } else {
         drawing_fail(&p->d, -ENOENT, "no such Canary");
     }
@@ -137,9 +173,9 @@ static void add_names(struct page *p, bool is_simulated)
 
 static void add_failed_checks(struct page *p)
 {
-    static const struct page_column columns[] = {{"time", PAGE_DURATION}, {"check", PAGE_TEXT},
-                                                 {"share", PAGE_TEXT},    {"value", PAGE_NUMBER},
-                                                 {"bound", PAGE_NUMBER},  {"verdict", PAGE_TEXT}};
+    static const struct page_column columns[] = {{"time", PAGE_MOMENT},  {"check", PAGE_TEXT},
+                                                 {"share", PAGE_TEXT},   {"value", PAGE_NUMBER},
+                                                 {"bound", PAGE_NUMBER}, {"verdict", PAGE_TEXT}};
     const char *sql =
         share_is_by_pods(&p->d) ? FAILED_CHECKS(SHARE_OF_PODS) : FAILED_CHECKS("weight || '%'");
 
@@ -154,7 +190,7 @@ static void add_failed_checks(struct page *p)
 static void add_events(struct page *p)
 {
     static const struct page_column columns[] = {
-        {"time", PAGE_DURATION}, {"what", PAGE_WORD}, {"message", PAGE_TEXT}};
+        {"time", PAGE_MOMENT}, {"what", PAGE_WORD}, {"message", PAGE_TEXT}};
     sqlite3_stmt *st = drawing_query(
         &p->d,
         "WITH lines AS (SELECT seq, rollout, at_ms, lower(type) AS what, message FROM events "
@@ -264,8 +300,7 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
     add_facts(&p);
     add_names(&p, origin->command == NULL);
     page_add_cause(&p, origin->change);
-    html_add(page_slot(&p, "again"),
-             origin->command ? origin->command : "sqlite3 -box run.db \"SELECT * FROM summary\"");
+    page_add_command(&p, origin, "summary");
     add_tables(&p);
     page_figure(
         &p, page_slot(&p, "timeline"), draw_timeline, &of,

@@ -50,7 +50,15 @@ static void add_best(const struct sweep_page *s, struct strbuf *out)
         strbuf_adds(out, " (most accurate)");
 }
 
-/* ?3 = requests per second, ?4 and ?5 = the two error rates. */
+/* Do the tables cover several rates of traffic, while the pictures show one? */
+static bool has_rates(const struct sweep_page *s)
+{
+    const size_t axis = s->sweep->rps_axis;
+
+    return s->sweep->axes[axis].count > 1 && s->choice->only[axis] == SWEEP_NONE;
+}
+
+/* ?3 = requests per second, ?4 and ?5 = the two error rates, ?6 = has_rates(). */
 static sqlite3_stmt *query_pair(struct sweep_page *s, const char *sql)
 {
     sqlite3_stmt *st = drawing_query(&s->p.d, sql);
@@ -59,6 +67,7 @@ static sqlite3_stmt *query_pair(struct sweep_page *s, const char *sql)
         sqlite3_bind_double(st, 3, s->rps);
         sqlite3_bind_double(st, 4, s->healthy);
         sqlite3_bind_double(st, 5, s->bad);
+        sqlite3_bind_int(st, 6, has_rates(s));
     }
     return st;
 }
@@ -75,7 +84,11 @@ static void add_pair(struct sweep_page *s)
 {
     struct strbuf text = STRBUF_INIT;
 
-    sweep_add_traffic(&text, s->rps);
+    sweep_add_traffic(page_slot(&s->p, "traffic"), s->rps);
+    if (has_rates(s))
+        strbuf_adds(&text, "the rate of traffic at which each setting does worst");
+    else
+        sweep_add_traffic(&text, s->rps);
     add_rate(&text, "errors of a healthy release", s->healthy, ", ");
     add_rate(&text, "of a bad one", s->bad, ", ");
     html_add(page_slot(&s->p, "pair"), strbuf_str(&text));
@@ -259,28 +272,34 @@ static void add_names(struct sweep_page *s)
                 s->sweep->point_count);
     if ((int64_t)s->sweep->point_count < s->sweep->cells)
         strbuf_addf(kicker, " of %lld (a shard)", (long long)s->sweep->cells);
-    strbuf_adds(page_slot(&s->p, "again"),
-                "sqlite3 -box sweep.db &quot;SELECT * FROM sweep_policies&quot;");
 }
 
 /* ---- tables ---- */
 
-#define CHANCE(p)                                                                                  \
-    "iif(" p " IS NULL, NULL, printf('%.2f%% [%.2f, %.2f]', 100 * " p ", 100 * " p                \
-    "_low, 100 * " p "_high))"
+/* clang-format off */
+#define CHANCE(p) \
+    "iif(" p " IS NULL, NULL, printf('%.2f%% [%.2f, %.2f]', 100 * " p ", 100 * " p "_low, " \
+    "100 * " p "_high) || iif(?6 AND " p " > 0, printf(' at %g req/s', " p "_rps), ''))"
 
-static const char sql_ranking[] = "SELECT rank, first_cell, " CHANCE("false_rollback") ", " CHANCE(
-    "miss") ", "
-            "detection_s, round(bad_requests, 1), duration_s FROM sweep_ranking r "
-            "LEFT JOIN sweep_policies p ON p.sweep = r.sweep AND p.settings = r.settings AND p.rps "
-            "= ?3 "
-            "AND healthy_error_rate = ?4 AND bad_error_rate = ?5 WHERE r.sweep = ?1 ORDER BY rank";
+/* Each setting's row with the highest chance `p`. In a tie, the rate nearest to the pictures' wins. */
+#define WORST(p) \
+    "(SELECT * FROM (SELECT *, rps AS " p "_rps, row_number() OVER (PARTITION BY settings " \
+    "ORDER BY " p " DESC, abs(rps - ?3), rps) AS place FROM sweep_policies WHERE sweep = ?1 " \
+    "AND (?6 OR rps = ?3) AND healthy_error_rate = ?4 AND bad_error_rate = ?5) WHERE place = 1)"
+
+static const char sql_ranking[] =
+    "SELECT rank, first_cell, " CHANCE("h.false_rollback") ", " CHANCE("b.miss") ", "
+    "b.detection_s, round(b.bad_requests, 1), h.duration_s FROM sweep_ranking r "
+    "LEFT JOIN " WORST("false_rollback") " h USING (settings) "
+    "LEFT JOIN " WORST("miss") " b USING (settings) WHERE r.sweep = ?1 ORDER BY rank";
 
 static const char sql_front[] =
-    "SELECT row_number() OVER (ORDER BY false_rollback, healthy_cell), healthy_cell, "
-    "false_rollback, miss, round(bad_requests, 1), detection_s, duration_s FROM sweep_front "
-    "WHERE sweep = ?1 AND rps = ?3 AND healthy_error_rate = ?4 AND bad_error_rate = ?5 "
+    "SELECT row_number() OVER (ORDER BY f.false_rollback, f.healthy_cell), f.healthy_cell, "
+    "f.false_rollback, f.miss, round(f.bad_requests, 1), f.detection_s, f.duration_s, "
+    CHANCE("b.miss") " FROM sweep_front f JOIN " WORST("miss") " b USING (settings) "
+    "WHERE f.sweep = ?1 AND f.rps = ?3 AND f.healthy_error_rate = ?4 AND f.bad_error_rate = ?5 "
     "AND front_bad_requests ORDER BY 1";
+/* clang-format on */
 
 static void add_tables(struct sweep_page *s)
 {
@@ -297,14 +316,17 @@ static void add_tables(struct sweep_page *s)
                                                {"misses", PAGE_PERCENT},
                                                {"failed requests", PAGE_NUMBER},
                                                {"time to rollback", PAGE_DURATION},
-                                               {"time to promotion", PAGE_DURATION}};
+                                               {"time to promotion", PAGE_DURATION},
+                                               {"misses at worst", PAGE_TEXT}};
 
     page_table(&s->p, page_slot(&s->p, "ranking"), query_pair(s, sql_ranking), ranking, 7,
                "Brackets: 95% confidence interval. Times are medians: from the first faulty "
-               "traffic to rollback, and from the start to promotion",
+               "traffic to rollback at the rate of the misses, and from the start to promotion at "
+               "the rate of the false rollbacks",
                ROWS_MAX);
-    page_table(&s->p, page_slot(&s->p, "front"), query_pair(s, sql_front), front, 7,
-               "The settings on the line, by their numbers in the picture", ROWS_MAX);
+    page_table(&s->p, page_slot(&s->p, "front"), query_pair(s, sql_front), front,
+               has_rates(s) ? 8 : 7, "The settings on the line, by their numbers in the picture",
+               ROWS_MAX);
 }
 
 /* ---- pictures ---- */
@@ -383,8 +405,8 @@ static void add_pictures(struct sweep_page *s)
 }
 
 int page_sweep(struct strbuf *out, sqlite3 *db, const struct sweep_data *sweep,
-               const struct sweep_choice *choice, const struct page_artist *artist, char *reterr,
-               size_t reterr_size)
+               const struct sweep_choice *choice, const struct page_origin *origin,
+               const struct page_artist *artist, char *reterr, size_t reterr_size)
 {
     struct sweep_page s = {.sweep = sweep, .choice = choice};
 
@@ -393,6 +415,7 @@ int page_sweep(struct strbuf *out, sqlite3 *db, const struct sweep_data *sweep,
     s.p.add_settings = add_settings;
     choose_pair(&s);
     add_names(&s);
+    page_add_command(&s.p, origin, "sweep_policies");
     add_headline(&s);
     add_answer(&s);
     add_facts(&s);
