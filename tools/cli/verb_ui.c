@@ -35,6 +35,9 @@ struct page {
     const char *hosts[HOSTS_MAX + 1];
     char key[UI_KEY_SIZE];
     const char *played; /* what a link holds that somebody has sent; NULL = there is none */
+    const char **words; /* the files and folders of the command line */
+    size_t word_count;
+    struct arena *reread; /* holds the files since they were last read again; or NULL */
 };
 
 static void on_signal(void *ctx, int signo)
@@ -91,15 +94,36 @@ static const char *state_from_link(struct arena *arena, const char *text)
     return at ? arena_strndup(arena, at, strcspn(at, "&'\" ")) : NULL;
 }
 
+static bool read_again(void *ctx, struct ui_options *options)
+{
+    struct page *p = ctx;
+    struct arena *arena = arena_new(0);
+    struct ui_options read = {0};
+
+    if (!arena || ui_files_read(p->args, p->words, p->word_count, arena, NULL, &read) != EXIT_YES) {
+        checked_files_free(read.checked);
+        arena_free(arena);
+        return false;
+    }
+    checked_files_free(p->options.checked);
+    arena_free(p->reread);
+    p->reread = arena;
+    options->checked = p->options.checked = read.checked;
+    options->files = read.files;
+    options->file_count = read.file_count;
+    p->service = (struct healthy_service){0};
+    stated_service_of_config(p->args, &p->service);
+    return true;
+}
+
 static int read_files(struct page *p)
 {
-    const char **words = arena_alloc(p->arena, (p->args->value_count + 1) * sizeof *words);
-    size_t count = 0;
     bool scenarios = false;
     int rc;
 
     p->demo = demo_new(p->loop);
-    if (!p->demo || !words)
+    p->words = arena_alloc(p->arena, (p->args->value_count + 1) * sizeof *p->words);
+    if (!p->demo || !p->words)
         return EXIT_WORLD;
     for (size_t i = 0; i < p->args->value_count; i++) {
         const char *played = state_from_link(p->arena, p->args->values[i]);
@@ -107,9 +131,11 @@ static int read_files(struct page *p)
         if (played)
             p->played = played;
         else
-            words[count++] = p->args->values[i];
+            p->words[p->word_count++] = p->args->values[i];
     }
-    rc = ui_files_read(p->args, words, count, p->arena, p->demo, &p->options);
+    rc = ui_files_read(p->args, p->words, p->word_count, p->arena, p->demo, &p->options);
+    p->options.read_again = p->word_count > 0 ? read_again : NULL;
+    p->options.read_ctx = p;
     for (size_t i = 0; i < p->options.file_count; i++)
         scenarios = scenarios || p->options.files[i].run;
     if (scenarios) {
@@ -146,6 +172,8 @@ static bool open_cluster(struct page *p)
     p->proxies.user_agent = "coalmine/" COALMINE_VERSION;
     p->proxies.http2 = true;
     p->config = config_of_environment(p->args, p->arena, &p->proxies);
+    if (!p->config && p->options.record)
+        ui_files_point_to_report(p->options.record);
     if (!p->config)
         return false;
     p->options.cluster =
@@ -160,11 +188,26 @@ static void on_change(void *ctx, const char *ns, const char *name)
     ui_canary_changed(ctx, ns, name);
 }
 
+/* Warn if the dashboard will show nothing of the flight record. */
+static void look_at_record(const struct page *p)
+{
+    const char *record = p->options.record;
+
+    if (record && access(record, R_OK) != 0) { /* an operator may still create it */
+        fprintf(stderr, "coalmine ui: warning: --record %s: %s\n", record, strerror(errno));
+    } else if (record && !p->kube) {
+        fputs("coalmine ui: warning: without the cluster, the dashboard does not show --record\n",
+              stderr);
+        ui_files_point_to_report(record);
+    }
+}
+
 static int serve(struct page *p, struct server_options *listen)
 {
     struct sigaction ignore = {.sa_handler = SIG_IGN};
     int rc;
 
+    look_at_record(p);
     ui_make_key(loop_clock(p->loop), p->key);
     p->options.loop = p->loop;
     p->options.kube = p->kube;
@@ -218,6 +261,7 @@ static int run(const struct args *args)
     loop_http_free(p.http);
     kube_config_free(p.config);
     loop_free(p.loop);
+    arena_free(p.reread);
     arena_free(p.arena);
     return rc;
 }

@@ -23,6 +23,7 @@ struct ui {
     struct cond changed;   /* something is to be told, or all of it ends */
     struct offload *offload; /* for what takes long */
     size_t held_bytes;       /* of simulations that wait, and of their unread answers */
+    size_t computing;        /* simulations that run or wait, and so use the files */
     bool stopping;
     int64_t visited_ms; /* when somebody last used the JSON interface, by mono_ms */
     bool events_failed; /* do not wait for their list */

@@ -19,6 +19,7 @@
 #include "tools/ui/checked_files.h"
 #include "tools/ui/outlook.h"
 #include "tools/ui/play_parts.h"
+#include "tools/ui/play_settings.h"
 #include "tools/ui/ui.h"
 
 #define ARENA_BYTES (64u << 20)
@@ -29,12 +30,7 @@
 
 /* ---- the question ---- */
 
-/*
- * Read the number `name` from the body, or take `otherwise` if it is absent. Returns false if it is
- * not a number from 0 to `most`.
- */
-static bool number_of(const cJSON *body, const char *name, double most, double otherwise,
-                      double *ret)
+bool play_number(const cJSON *body, const char *name, double most, double otherwise, double *ret)
 {
     const cJSON *v = json_get(body, name);
 
@@ -45,28 +41,27 @@ static bool number_of(const cJSON *body, const char *name, double most, double o
 /* Read the request's body into `p`. Returns NULL, or what is wrong with the request. */
 static const char *read_question(struct playing *p, const cJSON *body)
 {
-    const char *profile = json_str_or(body, "profile", "default");
+    const char *wrong = play_settings_read(p, body);
 
     p->yaml = json_str(body, "yaml");
     p->base = json_str(body, "base");
     p->file = json_str(body, "file");
-    p->profile = profile;
     if (!cJSON_IsObject(body) || !p->yaml)
         return "the body must be a JSON object with `yaml`, the text of a Canary without NUL "
                "characters";
-    if (!profile_find(profile, &p->deviations))
-        return "`profile` must be default or flagger-1.44";
-    if (!number_of(body, "requests", 1e6, p->healthy.rps_from ? p->healthy.rps : PLAY_RPS,
-                   &p->healthy.rps))
+    if (wrong)
+        return wrong;
+    if (!play_number(body, "requests", PLAY_RPS_MAX,
+                     p->healthy.rps_from ? p->healthy.rps : HEALTHY_RELEASE_RPS, &p->healthy.rps))
         return "`requests` must be a number from 0 to 1000000, per second";
     p->has_requests = cJSON_IsNumber(json_get(body, "requests"));
     if (p->has_requests) {
         p->healthy.rps_from = "chosen";
         p->healthy.rps_is_of_config = false;
     }
-    if (!number_of(body, "errors", 1, PLAY_GOOD_ERRORS, &p->errors))
+    if (!play_number(body, "errors", 1, PLAY_GOOD_ERRORS, &p->errors))
         return "`errors` must be a share from 0 to 1";
-    if (!number_of(body, "latencyMs", 600000, 0, &p->p99_ms) ||
+    if (!play_number(body, "latencyMs", 600000, 0, &p->p99_ms) ||
         (p->p99_ms < 1 && cJSON_IsNumber(json_get(body, "latencyMs"))))
         return "`latencyMs` must be a number from 1 to 600000";
     return NULL;
@@ -87,6 +82,7 @@ static const char *namespace_of(const struct playing *p)
     for (size_t i = 0; p->options && i < p->options->file_count; i++)
         if (p->options->files[i].ns && is_taken_from(p, &p->options->files[i]))
             ns = p->options->files[i].ns;
+    ns = p->ns ? p->ns : ns;
     return is_same_text(ns, "default") ? NULL : ns;
 }
 
@@ -176,6 +172,20 @@ static int parse_all(struct arena *arena, struct diags *diags, const char *yaml,
     return rc;
 }
 
+int play_parse_objects(struct arena *arena, const char *yaml, struct manifests *ret_all)
+{
+    struct diags ignored;
+    int rc;
+
+    *ret_all = (struct manifests){0};
+    if (is_too_large(yaml))
+        return -E2BIG;
+    diags_init(&ignored, arena);
+    rc = parse_all(arena, &ignored, yaml, NULL, ret_all);
+    diags_release(&ignored);
+    return rc;
+}
+
 int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
                const struct document **ret_canary)
 {
@@ -210,6 +220,9 @@ static void read_model(struct playing *p, const struct manifests *all, const str
     if (p->canary.spec.group)
         whatif_note(&p->notes, p->arena, "the rest of its group",
                     "only one Canary is simulated here");
+    if (p->canary.spec.calendar)
+        whatif_note(&p->notes, p->arena, "the wait for its release window",
+                    "a release begins at once here; `coalmine simulate` includes that wait");
 }
 
 static int64_t rows_of_forecast(const struct spec *spec)
@@ -236,6 +249,9 @@ static int read_canary(struct playing *p, struct diags *diags)
     }
     options.pods = p->pods = manifests_pods(&all, doc);
     rc = canary_read(p->arena, diags, doc, &options, &p->canary);
+    if (rc == -EINVAL && !deviations_decide_alike(p->deviations, PROFILE_DEFAULT))
+        p->why =
+            canary_first_mistake(p->arena, diags); /* the findings know only the default profile */
     if (rc == 0)
         p->object = node_to_json(doc->root);
     if (rc == 0 && !spec_is_playable(&p->canary.spec)) {

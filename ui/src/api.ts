@@ -1,5 +1,6 @@
 // The JSON interface of docs/reference/ui.md: its types, the key, questions and the stream.
 import type { Run } from "./outcome";
+import type { Settings } from "./state";
 
 export interface Step {
   at: string;
@@ -245,11 +246,15 @@ export interface About {
   readOnly: boolean;
   record: boolean;
   files: File[];
+  /** The files could not be read again. */
+  filesAreOld?: boolean;
+  settings: Settings;
 }
 export interface File {
   name: string;
   yaml: string;
   run: Run | null;
+  settings: Settings;
 }
 
 export class Refusal extends Error {

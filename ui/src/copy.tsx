@@ -17,11 +17,14 @@ async function copyText(text: string): Promise<boolean> {
   }
 }
 
-export function Copy({ name, text }: { name: string; text: string | null | undefined }) {
+type Text = string | null | undefined;
+/** `text` is a function if it must be computed at the click, to include the newest edit. */
+export function Copy({ name, text }: { name: string; text: Text | (() => Promise<Text>) }) {
   const [done, setDone] = useState("");
   if (!text) return null;
   const copy = async () => {
-    setDone((await copyText(text)) ? "Copied" : "Your browser blocks copying");
+    const current = typeof text === "string" ? text : await text().catch(() => null);
+    setDone(!current ? "Nothing to copy" : (await copyText(current)) ? "Copied" : "Your browser blocks copying");
     setTimeout(() => setDone(""), 2500);
   };
   return (

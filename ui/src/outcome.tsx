@@ -55,6 +55,8 @@ export interface Answer {
   run?: Run | null;
   scenario?: string | null;
   patch?: string | null;
+  /** The other objects that were edited. */
+  notInPatch?: string[];
   chances?: { runs: number; falseRollback: Chance; missedFault: Chance } | null;
   odds?: Odds;
   pods?: Pods;

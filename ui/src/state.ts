@@ -1,12 +1,19 @@
 // What is played, and a link that holds all of it: nothing of it is kept on a server.
 
-export interface Played {
+/** What options and .coalmine.yaml add to the text. A link has them, so that it means the same in another folder. */
+export interface Settings {
+  profile?: string;
+  deviate?: string[];
+  comply?: string[];
+  namespace?: string;
+  stated?: { requests?: number; scrapeMs?: number };
+}
+export interface Played extends Settings {
   yaml: string;
   /** The Canary before it was edited, for the patch. */
   base?: string;
   /** The file of the command line that it was taken from. It is checked together with the others. */
   file?: string;
-  profile: string;
   /** These two are absent until somebody chooses them. The server then takes those of the healthy service. */
   requests?: number;
   latencyMs?: number;
@@ -15,7 +22,6 @@ export interface Played {
 export const fresh = (yaml: string, base?: string): Played => ({
   yaml,
   base,
-  profile: "default",
   errors: 0.05, // a bad release, because that shows what a Canary is for
 });
 
@@ -51,10 +57,15 @@ export async function fromLink(text: string): Promise<Played | null> {
     const number = (value: unknown) => (typeof value === "number" && Number.isFinite(value) ? value : undefined);
     if (typeof read?.yaml !== "string") return null;
     const played = fresh(read.yaml, typeof read.base === "string" ? read.base : undefined);
+    const { profile, deviate, comply, namespace, stated } = read as Settings; // the server checks these
     return {
       ...played,
+      profile,
+      deviate,
+      comply,
+      namespace,
+      stated,
       file: typeof read.file === "string" ? read.file : undefined,
-      profile: typeof read.profile === "string" ? read.profile : played.profile,
       requests: number(read.requests),
       errors: number(read.errors) ?? played.errors,
       latencyMs: number(read.latencyMs),

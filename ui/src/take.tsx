@@ -1,10 +1,10 @@
 // Where a Canary to be played comes from.
 import { useRef } from "preact/hooks";
 import { readAddress } from "./address";
-import { get, rolloutPath, type File, type Rollout } from "./api";
+import { get, rolloutPath, type About, type File, type Rollout } from "./api";
 import example from "./example.yaml";
 import { idOf, useLive } from "./live";
-import { fresh, fromLink, type Played } from "./state";
+import { fresh, fromLink, toLink, type Played } from "./state";
 import { byNumbers } from "./words";
 
 export interface Taken {
@@ -23,7 +23,25 @@ const nameOf = ({ name }: File) => (name === "-" ? "standard input" : name.split
 
 const HEALTHY_ERRORS = 0.001;
 
-export const playedOf = ({ yaml, file, measured }: Taken): Played => ({ ...fresh(yaml, yaml), file: file?.name, ...measured });
+/** What the editor shows. It is `touched` once somebody has edited the text or moved a slider. */
+export interface Bench {
+  played: Played;
+  taken: Taken;
+  touched: boolean;
+}
+export function benchOf(taken: Taken, about: About | null): Bench {
+  const { yaml, file, measured } = taken;
+  return { played: { ...fresh(yaml, yaml), ...(file ?? about)?.settings, file: file?.name, ...measured }, taken, touched: false };
+}
+export const isEdited = ({ played }: Bench) => played.yaml !== played.base;
+
+/** The query of the address. It names a file whose text is unchanged, so that a reload reads the file again. */
+export async function queryOf(bench: Bench): Promise<Record<string, string>> {
+  const { file, rollout } = bench.taken;
+  const named = file && bench.played.file && !isEdited(bench) ? { file: file.name } : undefined;
+  if (named && !bench.touched) return named;
+  return { ...named, ...(rollout && { rollout }), s: await toLink(bench.played) };
+}
 
 /** The sliders begin where the release was. */
 function measuredOf(r: Rollout): Partial<Played> {
@@ -43,12 +61,23 @@ export async function fromCluster(id: string): Promise<Taken> {
 }
 
 /** What the address says, else a file of the command line, else an example. */
-export async function begin(files: File[]): Promise<{ played: Played; taken: Taken }> {
+export async function begin(about: About | null): Promise<Bench> {
   const { query } = readAddress();
+  const files = about?.files ?? [];
+  const named = files.find(({ name }) => name === query.get("file"));
   const rollout = query.get("rollout") ?? undefined;
   const link = query.get("s");
   const linked = link && (await fromLink(link));
-  if (linked) return { played: linked, taken: { yaml: linked.yaml, rollout } };
+  if (named) {
+    const bench = benchOf({ yaml: named.yaml, file: named }, about);
+    if (!linked) return bench;
+    const { requests, errors, latencyMs } = linked;
+    return { ...bench, played: { ...bench.played, requests, errors, latencyMs }, touched: true };
+  }
+  if (linked) {
+    const file = files.find(({ name }) => name === linked.file);
+    return { played: linked, taken: { yaml: linked.yaml, rollout, file }, touched: true };
+  }
   const otherwise: Taken = files[0] ? { yaml: files[0].yaml, file: files[0] } : { yaml: example };
   const instead = files[0] ? nameOf(files[0]) : "an example";
   const taken: Taken = rollout
@@ -59,7 +88,8 @@ export async function begin(files: File[]): Promise<{ played: Played; taken: Tak
     : otherwise;
   if (link && !taken.problem)
     taken.problem = `the link is cut off or changed, and what it held is lost. This is ${rollout ?? instead}`;
-  return { played: playedOf(taken), taken };
+  if (query.has("file")) taken.problem ??= `${query.get("file")} is not among the files of this dashboard. This is ${instead}`;
+  return benchOf(taken, about);
 }
 
 interface Props {

@@ -1,5 +1,6 @@
 // The dashboard does what was chosen, also after it has redrawn itself. A real operator and load tester run.
 import assert from "node:assert/strict";
+import { createServer } from "node:http";
 import { after, afterEach, before, test as unlimited } from "node:test";
 import { barriers, closeTabs, open, redrawn, tab } from "./browser.js";
 import { application, gate } from "./objects.js";
@@ -79,6 +80,27 @@ test("the approvals of a promotion and of the next start both hold", async () =>
   await reaches("both", "Succeeded");
   await world.release("both", "3");
   await reaches("both", "WaitingPromotion"); // it has started, and its promotion needs an approval of its own
+});
+
+test("the dialog warns that an older load tester keeps only one approval", async (t) => {
+  const own = await start({ objects: application("both", applications.both), operate: false });
+  t.after(() => own.stop());
+  await own.patch(`${path("both")}/status`, { status: { phase: "Progressing", lastTransitionTime: new Date().toISOString() } });
+  // It answers with its newest approval, whichever part is asked for.
+  let state = { open: false };
+  const older = createServer(async (request, response) => {
+    const body = JSON.parse(Buffer.concat(await request.toArray()));
+    if (request.url === "/gate/open") state = { open: true, ...body };
+    response.setHeader("Content-Type", "application/json").end(JSON.stringify({ ...state, comparesRevision: true }));
+  });
+  await new Promise((resolve) => older.listen(0, "127.0.0.1", resolve));
+  t.after(() => older.close());
+  own.useLoadTester(`http://127.0.0.1:${older.address().port}`);
+  const page = await tab(browser);
+  await page.goto(`${own.page}&at=/rollout/prod/both`);
+  await openGate(page, "finish", /For this release/);
+  await page.getByRole("button", { name: "Open gate start" }).click();
+  await page.getByRole("dialog").getByText("cancels the approval that the other gate has").waitFor();
 });
 
 test("a confirmation says what was done, and goes away", async () => {

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, test as unlimited } from "node:test";
 import { fileURLToPath } from "node:url";
-import { barriers, closeTabs, open, tab } from "./browser.js";
+import { barriers, closeTabs, open, redrawn, tab } from "./browser.js";
 import { application, byPods, gate, inPlace } from "./objects.js";
 import { eventually, start, until } from "./world.js";
 
@@ -255,6 +255,8 @@ test("tune a policy, and hand it on in a link", async () => {
   await page.keyboard.type("spoiled: [");
   const errors = page.getByRole("list", { name: "Findings" }).getByText(/Line \d+, error/);
   await errors.first().waitFor();
+  await redrawn(page);
+  assert.ok(await page.locator(".stale").getByText("Its past releases with this spec").isVisible(), "past releases are dimmed");
   const list = await page.getByRole("list", { name: "Findings" }).boundingBox();
   assert.ok(list.y >= 0 && list.y + list.height <= page.viewportSize().height + 1, "the findings need no scrolling");
   for (const _ of "spoiled: [") await page.keyboard.press("Control+z"); // each key may be a step of its own

@@ -1,0 +1,191 @@
+// The editor agrees with the terminal, its copies give the same result elsewhere, and it loses no edit.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { after, afterEach, before, test as unlimited } from "node:test";
+import { fileURLToPath } from "node:url";
+import { barriers, closeTabs, open, redrawn, tab } from "./browser.js";
+import { application, inPlace } from "./objects.js";
+import { folderOf, until } from "./world.js";
+
+const test = (name, body) => unlimited(name, { timeout: 300_000 }, body);
+const demo = (name) => fileURLToPath(new URL(`../../scenarios/demo/${name}`, import.meta.url));
+let browser;
+
+before(async () => (browser = await open()));
+afterEach(() => closeTabs(browser));
+after(() => browser?.close());
+
+function cart(analysis = {}, annotations = undefined) {
+  const [deployment, canary] = application("cart", { interval: "1m", ...analysis });
+  canary.metadata.annotations = annotations;
+  return [deployment, canary];
+}
+async function visit(address) {
+  const page = await tab(browser, { permissions: ["clipboard-read", "clipboard-write"] });
+  await page.goto(await address);
+  return page;
+}
+const editor = (page) => page.getByRole("textbox", { name: /Canary as YAML/ });
+const makeHealthy = (page) => page.getByRole("slider", { name: /Error rate/ }).press("Home");
+async function copied(page, name) {
+  await page.getByRole("button", { name: `Copy ${name}` }).click();
+  await page.getByRole("status").getByText(`${name}: Copied`).waitFor();
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+/** Type `text` at the end of the line that has `line`. */
+async function append(page, line, text) {
+  await editor(page).getByText(line).first().click();
+  await page.keyboard.press("End");
+  await page.keyboard.type(text);
+}
+/** The time after which `simulate` promotes the release. */
+async function promotedAfter(folder, ...args) {
+  const { said } = await folder.verb("simulate", ...args);
+  return /Succeeded at (\w+)/.exec(said)?.[1] ?? assert.fail(said);
+}
+async function showsPromotion(page, time) {
+  await page.getByText(/^\s*Promoted /).waitFor();
+  await redrawn(page);
+  assert.match(await page.locator(".verdict").innerText(), new RegExp(`Promoted ${time} after the start`));
+}
+
+test("a release that gathers requests takes as long as in the terminal", async (t) => {
+  const folder = folderOf(t, {
+    "cart.yaml": cart({ stepWeight: 10 }, { "coalmine.dev/judge.request-success-rate": "threshold gather=2000" }),
+  });
+  const page = await visit(folder.serve("cart.yaml"));
+  await makeHealthy(page);
+  await showsPromotion(page, await promotedAfter(folder, "cart.yaml"));
+  await page.getByText("100 req/s", { exact: true }).waitFor();
+});
+
+test("the wait for a release window is said to be left out", async (t) => {
+  const folder = folderOf(t, { "cart.yaml": cart({}, { "coalmine.dev/window": "Mon-Fri 09:00-17:00 UTC" }) });
+  const page = await visit(folder.serve("cart.yaml"));
+  await page.getByText(/Left out: the wait for its release window/).waitFor();
+});
+
+test("the editor takes the profile and the deviations of the command line", async (t) => {
+  const folder = folderOf(t, { "pods.yaml": inPlace("cart"), "cart.yaml": cart() });
+  assert.notEqual((await folder.verb("simulate", "pods.yaml", "--profile", "flagger-1.44")).code, 0);
+  const refused = await visit(folder.serve("pods.yaml", "--profile", "flagger-1.44"));
+  await refused.locator(".verdict").waitFor();
+  await redrawn(refused);
+  assert.match(await refused.locator(".verdict").innerText(), /profile/);
+
+  const page = await visit(folder.serve("cart.yaml", "--profile", "flagger-1.44", "--deviate", "safe-rollback"));
+  assert.match(await copied(page, "scenario"), /^profile: flagger-1\.44\ndeviate:\n *- safe-rollback\n/);
+});
+
+test("a copied command gives the same result in other folders", async (t) => {
+  const objects = cart();
+  for (const object of objects) delete object.metadata.namespace;
+  objects[0].spec.minReadySeconds = 150;
+  const files = { "deployment.yaml": [objects[0]], "cart.yaml": [objects[1]] };
+  const stated = { ".coalmine.yaml": "rps: 2\nscrapeInterval: 60s\n" };
+  const outcome = async (page) => {
+    await page.locator(".chances").waitFor();
+    await redrawn(page);
+    return page.locator(".release, .verdict, .chances").allInnerTexts();
+  };
+  const outcomes = [];
+  for (const [here, there] of [
+    [stated, {}],
+    [{}, stated],
+  ]) {
+    const page = await visit(folderOf(t, { ...files, ...here }).serve(".", "-n", "shop"));
+    const link = /^coalmine ui --play '(.*)'$/.exec(await copied(page, "as a command"))[1];
+    outcomes.push(await outcome(page));
+    assert.deepEqual(await outcome(await visit(folderOf(t, there).serve("--play", link))), outcomes.at(-1));
+  }
+  assert.notDeepEqual(outcomes[0], outcomes[1], "the configuration matters");
+});
+
+test("a scenario is the same after a reload, and no other release is copied in its name", async (t) => {
+  const page = await visit(folderOf(t).serve(demo("bad.yaml"), demo("good.yaml")));
+  await page.getByRole("link", { name: "Simulate", exact: true }).click();
+  await page.getByRole("button", { name: "good.yaml" }).click();
+  await until("the address names the file", () => page.url().endsWith("good.yaml"));
+  await page.reload();
+  await showsPromotion(page, await promotedAfter(folderOf(t), demo("good.yaml")));
+  assert.equal(await page.getByRole("button", { name: /Copy (scenario|as a command)/ }).count(), 0);
+  await page.getByText("To share this release, send its scenario file.").waitFor();
+});
+
+test("a reload reads a changed file again, and keeps the sliders", async (t) => {
+  const folder = folderOf(t, { "cart.yaml": cart() });
+  const page = await visit(folder.serve("cart.yaml"));
+  await makeHealthy(page);
+  await until("the address has the sliders", () => /[?&]s=/.test(page.url()));
+  const earlier = await promotedAfter(folder, "cart.yaml");
+  folder.write("cart.yaml", cart({ maxWeight: 100 }));
+  const later = await promotedAfter(folder, "cart.yaml");
+  assert.notEqual(later, earlier);
+  await page.reload();
+  await showsPromotion(page, later);
+
+  rmSync(folder.path("cart.yaml"));
+  await page.reload();
+  await page.getByRole("alert").getByText("The files cannot be read again").waitFor();
+  await showsPromotion(page, later);
+});
+
+test("edits stay until somebody agrees to discard them", async (t) => {
+  const page = await visit(folderOf(t, { "cart.yaml": cart() }).serve("cart.yaml", demo("good.yaml")));
+  const simulate = page.getByRole("link", { name: "Simulate", exact: true });
+  const hasEdit = async () => {
+    await editor(page).waitFor();
+    await redrawn(page);
+    return (await editor(page).innerText()).includes("# mine");
+  };
+  await simulate.click();
+  await append(page, '"kind": "Canary"', " # mine");
+  await page.getByRole("link", { name: "Releases" }).click();
+  await page.getByRole("searchbox").waitFor();
+  await simulate.click();
+  assert.ok(await hasEdit(), "after a visit to another view");
+  await until("the address has the edit", () => /[?&]s=/.test(page.url()));
+  await page.reload();
+  assert.ok(await hasEdit(), "after a reload");
+  for (const agrees of [false, true]) {
+    page.once("dialog", (dialog) => (agrees ? dialog.accept() : dialog.dismiss()));
+    await page.getByRole("button", { name: "cart.yaml" }).click();
+    assert.equal(await hasEdit(), !agrees);
+  }
+});
+
+test("a copy has the newest edit, and the patch names what it leaves out", async (t) => {
+  const page = await visit(folderOf(t, { "cart.yaml": cart() }).serve("cart.yaml"));
+  const replace = async (line, digit) => {
+    await append(page, line, "");
+    for (const key of ["ArrowLeft", "Backspace", digit]) await page.keyboard.press(key);
+  };
+  await replace('"replicas": 1', "4");
+  await replace('"threshold": 3', "5");
+  await page.getByText("To keep your edits of Deployment cart, copy the YAML.").waitFor();
+  // The timers stand still, so each copy comes before the edit is simulated or put into the address.
+  await page.clock.install();
+  await page.clock.pauseAt(Date.now() + 3_600_000);
+  await replace('"threshold": 5', "7");
+  assert.match(await copied(page, "patch"), /threshold: 7/);
+  assert.match(await copied(page, "scenario"), /threshold: 7/);
+  const link = /'(.*)'/.exec(await copied(page, "as a command"))[1];
+  const other = await visit(folderOf(t).serve(link));
+  await editor(other).getByText('"threshold": 7').waitFor();
+  await other.locator(".verdict").waitFor();
+  assert.deepEqual([...page.faults, ...other.faults, ...(await barriers(other))], []);
+});
+
+test("a database is not opened as a Canary, and no flight record is ignored", async (t) => {
+  const folder = folderOf(t, { "cart.yaml": cart() });
+  await folder.verb("simulate", "cart.yaml", "--db", "copied.db");
+  const hint = /hint: 'coalmine report copied\.db -o report\.html'/;
+  for (const args of [["copied.db"], ["--record", "copied.db"]]) {
+    const { code, said } = await folder.verb("ui", "--port", "0", ...args);
+    assert.equal(code, 3, said);
+    assert.match(said, hint);
+  }
+  await folder.launch("--record", "copied.db", "cart.yaml").find(hint);
+  await folder.launch("--record", "missing.db", "cart.yaml").find(/warning: --record missing\.db: No such file/);
+  assert.equal((await folder.verb("report", "copied.db", "-o", "report.html")).code, 0);
+});
