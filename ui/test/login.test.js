@@ -1,27 +1,12 @@
 // The operator's page behind a real oauth2-proxy (OAUTH2_PROXY), started as docs/operations/ui.md says, before a provider on this machine.
-import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { after, before, test as unlimited } from "node:test";
-import { open, tab } from "./browser.js";
-import { identity } from "./identity.js";
+import { open } from "./browser.js";
 import { application } from "./objects.js";
+import { groupsHeader, startProxy, userHeader } from "./proxy.js";
 import { start, until } from "./world.js";
 
 const test = (name, body) => unlimited(name, { timeout: 120_000 }, body);
-const manual = readFileSync(new URL("../../docs/operations/ui.md", import.meta.url), "utf8");
-const said = (pattern) => pattern.exec(manual)?.[1] ?? assert.fail(`docs/operations/ui.md has no ${pattern}`);
-const userHeader = said(/userHeader: (\S+)/);
-const groupsHeader = said(/`groupsHeader` is `(\S+)` by default/);
-const freePort = () =>
-  new Promise((resolve) => {
-    const server = createServer().listen(0, "127.0.0.1", () => {
-      const { port } = server.address();
-      server.close(() => resolve(port));
-    });
-  });
-let world, provider, proxy, home, browser;
+let world, proxy, home, browser;
 
 /** In a simulated cluster users have rights of their own, and groups have none. */
 async function allow(who, verbs) {
@@ -38,58 +23,25 @@ async function allow(who, verbs) {
 }
 
 before(async () => {
-  provider = await identity();
   world = await start({
     objects: [...application("shop", { stepWeight: 2 }), ...application("cart")],
     operatorOptions: ["--ui-address=127.0.0.1:0", `--ui-user-header=${userHeader}`, `--ui-groups-header=${groupsHeader}`],
   });
   await allow("ann", ["get", "list", "watch", "patch"]);
   await allow("bob", ["get", "list", "watch"]);
-  const port = await freePort();
-  const places = {
-    "0.0.0.0:4180": `127.0.0.1:${port}`,
-    "127.0.0.1:4871": new URL(await world.operatorPage()).host,
-    "https://login.example.com": provider.address,
-  };
-  const args = said(/args: \[(.*)\]/)
-    .split(", ")
-    .map((arg) => Object.entries(places).reduce((text, [from, to]) => text.replace(from, to), arg.replaceAll('"', "")));
-  const env = {
-    OAUTH2_PROXY_CLIENT_ID: "coalmine",
-    OAUTH2_PROXY_CLIENT_SECRET: "secret",
-    OAUTH2_PROXY_COOKIE_SECRET: "c".repeat(32),
-  };
-  // Browsers come by HTTP here.
-  proxy = spawn(process.env.OAUTH2_PROXY, [...args, "--cookie-secure=false"], { env, stdio: "ignore" });
-  process.on("exit", () => proxy.kill("SIGKILL"));
-  home = `http://127.0.0.1:${port}/`;
-  const answers = () =>
-    fetch(`${home}ping`).then(
-      ({ ok }) => ok,
-      () => false,
-    );
-  await until("oauth2-proxy answers", answers, 20_000);
+  proxy = await startProxy(new URL(await world.operatorPage()).host);
+  home = proxy.home;
   const ready = async () => (await world.phase("shop")) === "Initialized" && (await world.phase("cart")) === "Initialized";
   await until("the applications are initialized", ready);
   browser = await open();
 });
 after(async () => {
   await browser?.close();
-  proxy?.kill();
-  provider?.close();
+  proxy?.close();
   await world?.stop();
 });
 
-/** A browser of their own, which the proxy asks to log in and takes to the address that was wanted. */
-async function logIn(name, wanted = "") {
-  const page = await tab(browser);
-  await page.goto(home + wanted);
-  await page.getByRole("button", { name: /Sign in/ }).click();
-  await page.getByLabel("Name").fill(name);
-  await page.getByRole("button", { name: "Log in" }).click();
-  await page.getByText(`as ${name}@example.com`).waitFor();
-  return page;
-}
+const logIn = (name, wanted) => proxy.logIn(browser, name, wanted);
 
 test("who has the right acts under their own name, until they log out", async () => {
   const page = await logIn("ann", "#/rollout/prod/shop");
