@@ -49,6 +49,15 @@ async function showsPromotion(page, time) {
   assert.match(await page.locator(".verdict").innerText(), new RegExp(`Promoted ${time} after the start`));
 }
 
+test("a release of several hours has the verdict of the terminal", async (t) => {
+  const folder = folderOf(t, { "cart.yaml": cart({ interval: "1h" }) });
+  const page = await visit(folder.serve("cart.yaml"));
+  const { said } = await folder.verb("simulate", "cart.yaml", "--errors", "5%");
+  await page.getByText(`Rolled back ${/Failed at (\w+)/.exec(said)[1]} after the start`).waitFor();
+  await makeHealthy(page);
+  await showsPromotion(page, await promotedAfter(folder, "cart.yaml"));
+});
+
 test("a release that gathers requests takes as long as in the terminal", async (t) => {
   const folder = folderOf(t, {
     "cart.yaml": cart({ stepWeight: 10 }, { "coalmine.dev/judge.request-success-rate": "threshold gather=2000" }),
