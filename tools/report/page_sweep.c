@@ -89,7 +89,7 @@ static void add_pair(struct sweep_page *s)
         strbuf_adds(&text, "the rate of traffic at which each setting does worst");
     else
         sweep_add_traffic(&text, s->rps);
-    add_rate(&text, "errors of a healthy release", s->healthy, ", ");
+    add_rate(&text, "errors of a healthy release", s->healthy, has_rates(s) ? ", with " : ", ");
     add_rate(&text, "of a bad one", s->bad, ", ");
     html_add(page_slot(&s->p, "pair"), strbuf_str(&text));
     strbuf_release(&text);

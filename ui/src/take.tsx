@@ -33,7 +33,7 @@ export function benchOf(taken: Taken, about: About | null): Bench {
   const { yaml, file, measured } = taken;
   return { played: { ...fresh(yaml, yaml), ...(file ?? about)?.settings, file: file?.name, ...measured }, taken, touched: false };
 }
-export const isEdited = ({ played }: Bench) => played.yaml !== played.base;
+export const isEdited = ({ played, taken }: Bench) => played.yaml !== taken.yaml;
 
 /** The query of the address. It names a file whose text is unchanged, so that a reload reads the file again. */
 export async function queryOf(bench: Bench): Promise<Record<string, string>> {
@@ -76,7 +76,9 @@ export async function begin(about: About | null): Promise<Bench> {
   }
   if (linked) {
     const file = files.find(({ name }) => name === linked.file);
-    return { played: linked, taken: { yaml: linked.yaml, rollout, file }, touched: true };
+    // A text that only the link has counts as edited.
+    const yaml = file?.yaml ?? (rollout && linked.base) ?? example;
+    return { played: linked, taken: { yaml, rollout, file }, touched: true };
   }
   const otherwise: Taken = files[0] ? { yaml: files[0].yaml, file: files[0] } : { yaml: example };
   const instead = files[0] ? nameOf(files[0]) : "an example";

@@ -53,7 +53,10 @@ test("a release of several hours has the verdict of the terminal", async (t) => 
   const folder = folderOf(t, { "cart.yaml": cart({ interval: "1h" }) });
   const page = await visit(folder.serve("cart.yaml"));
   const { said } = await folder.verb("simulate", "cart.yaml", "--errors", "5%");
-  await page.getByText(`Rolled back ${/Failed at (\w+)/.exec(said)[1]} after the start`).waitFor();
+  await page
+    .locator(".verdict")
+    .getByText(`Rolled back ${/Failed at (\w+)/.exec(said)[1]} after the start`)
+    .waitFor();
   await makeHealthy(page);
   await showsPromotion(page, await promotedAfter(folder, "cart.yaml"));
 });
@@ -83,7 +86,7 @@ test("the editor takes the profile and the deviations of the command line", asyn
   assert.match(await refused.locator(".verdict").innerText(), /profile/);
 
   const page = await visit(folder.serve("cart.yaml", "--profile", "flagger-1.44", "--deviate", "safe-rollback"));
-  assert.match(await copied(page, "scenario"), /^profile: flagger-1\.44\ndeviate:\n *- safe-rollback\n/);
+  assert.match(await copied(page, "scenario"), /^deviate:\n- safe-rollback\nprofile: flagger-1\.44\n/);
 });
 
 test("a copied command gives the same result in other folders", async (t) => {
