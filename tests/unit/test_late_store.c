@@ -8,6 +8,8 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "adapters/base/url.h"
+#include "adapters/metrics/providers/store_delay.h"
 #include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
 #include "tests/support/user.h"
@@ -37,6 +39,7 @@ static const struct plan plans[] = {
 
 static struct store {
     ms_t delay_ms;
+    ms_t late_ms;    /* its samples arrive so late */
     int time_status; /* of its answer to vector(time()); 0 = 200 */
     bool breaks;     /* the version fails 30% of its requests at its last step */
     bool is_silent;  /* the version has no series */
@@ -76,7 +79,7 @@ static void note_steps(void)
 
 static bool shows(int64_t step_ms)
 {
-    return step_ms > 0 && wall_ms() - store.delay_ms >= step_ms + SCRAPE_MS;
+    return step_ms > 0 && wall_ms() - store.delay_ms - store.late_ms >= step_ms + SCRAPE_MS;
 }
 
 static int respond(struct http_response *ret, int code, const double *value)
@@ -102,11 +105,14 @@ static int late_store(void *self, const struct http_request *req, struct http_re
         return respond(ret, store.time_status ? store.time_status : 200,
                        &(double){(double)(wall_ms() - store.delay_ms) / 1000});
     }
+    if (strstr(req->url, "query=max%28timestamp%28")) /* the next sample is due */
+        return respond(ret, 200,
+                       &(double){(double)(wall_ms() - store.delay_ms - store.late_ms) / 1000});
     if (!strstr(req->url, "/api/v1/query") || !strstr(req->url, "podinfo") ||
         strstr(req->url, "-primary") || !has_phase("podinfo", "Progressing"))
         return web.perform(self, req, ret);
     note_steps();
-    if (store.is_silent || !shows(first_ms))
+    if (store.is_silent || !shows(first_ms - store.late_ms))
         return respond(ret, 200, NULL);
     return respond(ret, 200, &(double){store.breaks && shows(last_ms) ? 70 : 100});
 }
@@ -204,6 +210,61 @@ START_TEST(a_version_without_series_is_still_rolled_back)
     prepare(by_weight, (struct store){.delay_ms = 30 * SECOND_MS, .is_silent = true});
     release_ends("Failed");
     ck_assert_int_eq((checked_ms - first_ms) / SECOND_MS, 90); /* one wait, and two checks */
+}
+END_TEST
+
+/* ---- samples that arrive late ---- */
+
+START_TEST(late_samples_hold_the_promotion_too)
+{
+    prepare(by_weight, (struct store){.late_ms = 30 * SECOND_MS, .breaks = _i});
+    ck_assert_int_eq(release_ends(_i ? "Failed" : "Succeeded"), _i ? 90 : 60);
+}
+END_TEST
+
+START_TEST(late_samples_add_two_minutes_at_most)
+{
+    prepare(by_weight, (struct store){.late_ms = 4 * MINUTE_MS});
+    ck_assert_int_eq(release_ends("Succeeded"), 30 + 120);
+}
+END_TEST
+
+static const struct counter {
+    const char *query, *selector; /* NULL = the store is not asked */
+} counters[] = {
+    {"sum(rate(errors[1m])) / sum(rate(all[1m]))", "all"},
+    {"sum(rate(a {path=~\"/x\\\\.}\"} [1m])) # rate(b[1m])", "a {path=~\"/x\\\\.}\"}"},
+    {"sum(increase({__name__=\"a\"}[1m])) or vector(0)", "{__name__=\"a\"}"},
+    {"max(memory_bytes)", NULL},
+    {"rate(a) default 0", NULL},
+};
+
+static int note_query(void *self, const struct http_request *req, struct http_response *ret)
+{
+    (void)self;
+    strbuf_adds(&w.queries, req->url);
+    return respond(ret, 200, NULL);
+}
+
+START_TEST(the_age_of_samples_is_that_of_the_last_counter)
+{
+    struct arena *arena = arena_new(METRIC_BODY_MAX);
+    const char *why, *asked, *selector = counters[_i].selector;
+    const struct metric_provider *p = metric_provider_new(
+        arena, &(struct metric_provider_spec){.type = "prometheus", .address = "http://p"}, &why);
+    const struct http_client http = {.perform = note_query};
+    struct url_query sent;
+
+    ck_assert_int_eq(store_overdue_ms(p, &http, &w.clock, counters[_i].query, arena), 0);
+    asked = strchr(strbuf_str(&w.queries), '?');
+    ck_assert_int_eq(asked != NULL, selector != NULL);
+    if (asked && selector) {
+        url_query_parse(arena, asked + 1, &sent);
+        ck_assert_msg(
+            strstr(sent.items[0].value, arena_printf(arena, "max(timestamp(%s)) +", selector)),
+            "%s", sent.items[0].value);
+    }
+    arena_free(arena);
 }
 END_TEST
 
@@ -346,6 +407,9 @@ static const struct test tests[] = {
     TEST_EACH(the_last_step_lasts_until_the_store_has_seen_most_of_an_interval, paces),
     TEST(a_failing_value_counts_at_once),
     TEST(a_version_without_series_is_still_rolled_back),
+    TEST_TIMES(late_samples_hold_the_promotion_too, 2),
+    TEST(late_samples_add_two_minutes_at_most),
+    TEST_EACH(the_age_of_samples_is_that_of_the_last_counter, counters),
     TEST_TIMES(a_store_that_refuses_the_question_holds_nothing, 2),
     TEST_TIMES(a_busy_store_is_assumed_to_be_30_seconds_behind, 2),
     TEST_TIMES(without_the_deviation_the_store_is_not_asked_and_the_version_is_promoted, 2),

@@ -1,5 +1,5 @@
 /*
- * Metric stores that answer for the past (store_delay.h). Their answer may describe the traffic
+ * Metric stores that are behind (store_delay.h). Their answer may describe the traffic
  * before a step, so it must neither promote a version nor count as the silence of a new one.
  *
  * The wait ends by itself, when the step is older than the store's delay and the part that it
@@ -9,6 +9,9 @@
 #include "adapters/operator/ask/perform.h"
 #include "engine/duration.h"
 #include "engine/least.h"
+
+/* Samples may have stopped for good, so they add at most two minutes. Ticks are not punctual. */
+#define LATE_SAMPLES_MAX_MS (2 * MINUTE_MS + SECOND_MS)
 
 /* How much of a step the store must have seen. This leaves room for a tick that comes early. */
 static ms_t needed_part_ms(const struct spec *spec)
@@ -26,6 +29,12 @@ static int64_t needed_step_ms(struct op_tick *t, const struct answer *answer)
     return 0;
 }
 
+/* An empty answer has no samples whose age could be measured. */
+static bool may_await_samples(struct store_delay delay, const struct answer *answer, ms_t age_ms)
+{
+    return delay.is_measured && answer->outcome == OUTCOME_OK && age_ms <= LATE_SAMPLES_MAX_MS;
+}
+
 static void explain_wait(struct op_tick *t, struct store_delay delay, const struct answer *answer)
 {
     strbuf_clear(&t->text);
@@ -37,7 +46,8 @@ static void explain_wait(struct op_tick *t, struct store_delay delay, const stru
     strbuf_adds(&t->text, answer->outcome == OUTCOME_OK ? " the last step" : " the first step");
 }
 
-void late_store_await(struct op_tick *t, const struct measure *m, struct answer *answer)
+void late_store_await(struct op_tick *t, const struct measure *m, const char *query,
+                      struct answer *answer)
 {
     const struct clock *clock = t->op->o.clock;
     struct store_delay delay;
@@ -52,6 +62,12 @@ void late_store_await(struct op_tick *t, const struct measure *m, struct answer 
     if (step_ms == 0 || age_ms < 0 || harmless_ms >= STORE_DELAY_MAX_MS)
         return;
     delay = store_delay_ask(m->provider, &t->web, clock);
+    if (answer->measured_to_ms != 0) {
+        answer->measured_from_ms -= delay.ms;
+        answer->measured_to_ms -= delay.ms;
+    }
+    if (delay.ms <= most(harmless_ms, 0) && may_await_samples(delay, answer, age_ms))
+        delay.ms = store_overdue_ms(m->provider, &t->web, clock, query, t->arena);
     delay_ms = delay.is_unanswered ? STORE_DELAY_USUAL_MS : delay.ms;
     if (delay_ms == 0 || delay_ms <= harmless_ms)
         return;
