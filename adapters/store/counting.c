@@ -22,6 +22,8 @@ int history_counting_put(struct sqlite3 *db, struct arena *arena, const struct h
         build_set(note, "hasFirstSamples", build_bool(counted->samples == FIRST_SAMPLES_ADDED));
     if (counted->knows_series)
         build_set(note, "seriesPerPod", build_int(counted->series_per_pod));
+    if (counted->starts_are_subtracted)
+        build_set(note, "startsAreSubtracted", build_bool(true));
     if (counted->refusal)
         build_set(note, "refusal", build_str(counted->refusal));
     text = json_print(note);
@@ -42,6 +44,7 @@ struct history_counting history_counting_get(struct sqlite3 *db, struct arena *a
                                            cJSON_IsNumber(series) && series->valueint >= 0};
 
     counted.is_missing = !note;
+    counted.starts_are_subtracted = json_bool(note, "startsAreSubtracted", false);
     if (samples)
         counted.samples = cJSON_IsTrue(samples) ? FIRST_SAMPLES_ADDED : FIRST_SAMPLES_UNAVAILABLE;
     if (counted.knows_series)

@@ -15,6 +15,7 @@ struct history_counting {
     } samples;
     bool knows_series;
     uint32_t series_per_pod; /* over which a pod spreads its errors; 0 = they begin at 0 */
+    bool starts_are_subtracted; /* the collector drops each first sample, and subtracts it */
     const char *refusal;     /* why the store did not answer a query about this; or NULL */
     bool is_missing;         /* after loading: the file is older than this note */
 };

@@ -9,15 +9,16 @@ at() { date -u -d "@$((now + 60 * $1))" +%FT%TZ; } # MINUTES from now
 
 # pods NAMESPACE REPLICA_SET FROM TO RPS ERRORS: four pods serve random requests between these minutes, and add them to $work/truth.
 # Requests are spread over $routes (10). A series begins with its first request, or with zero=1 at 0.
+# With subtract=1, the collector drops the first sample of a series, and subtracts it from the others.
 # Scrapes come every $scrape (15) seconds, but not while $gap is true. They add the labels $labels. Both are expressions of awk in `m`, the minute.
 pods() {
     awk -v ns="$1" -v set="$2" -v from="$3" -v to="$4" -v rps="$5" -v errors="$6" -v now="$now" -v truth="$work/truth" \
-        -v routes="${routes:-10}" -v zero="${zero:-0}" -v scrape="${scrape:-15}" -v seed="${seed:-$((1000 + $3))}" '
+        -v routes="${routes:-10}" -v zero="${zero:-0}" -v subtract="${subtract:-0}" -v scrape="${scrape:-15}" -v seed="${seed:-$((1000 + $3))}" '
         function random() { return (seed = seed * 48271 % 2147483647) / 2147483647 }
         BEGIN {
             seed = (seed * seed * 7919 + 104729) % 2147483647
             for (pod = 0; pod < 4; pod++) {
-                for (r = 0; r < 2 * routes; r++) count[r] = 0
+                for (r = 0; r < 2 * routes; r++) count[r] = first[r] = 0
                 next_s = 60 * from - log(random()) * 4 / rps
                 for (s = 60 * from - 1 - int(random() * (scrape - 1)); s < 60 * to; s += scrape) {
                     for (m = s / 60; next_s < s; next_s -= log(random()) * 4 / rps) {
@@ -26,9 +27,11 @@ pods() {
                         if (m < 0) { requests++; failed += r >= routes }
                     }
                     for (r = 0; r < 2 * routes; r++)
-                        if ((count[r] || zero) && !('"${gap:-0}"'))
+                        if (subtract && count[r] && !first[r])
+                            first[r] = count[r]
+                        else if ((count[r] || zero) && !('"${gap:-0}"'))
                             printf "http_requests_total{namespace=\"%s\",pod=\"web-%s-x2k4%s\",path=\"/r%d\",code=\"%d\"%s} %d %d\n",
-                                ns, set, substr("pqrs", pod + 1, 1), r % routes, r < routes ? 200 : 500, '"${labels:-\"\"}"', count[r], now + s
+                                ns, set, substr("pqrs", pod + 1, 1), r % routes, r < routes ? 200 : 500, '"${labels:-\"\"}"', count[r] - first[r], now + s
                 }
             }
             print ns, requests + 0, failed + 0 >>truth
@@ -48,6 +51,7 @@ releases=100
 {
     routes=20 incident routes
     routes=20 zero=1 incident zero
+    routes=20 subtract=1 incident subtracted
     # The versions before and after it fail now and then, on one route.
     routes=1 pods flaky 5d4f8b7c9 -180 -90 10 0.003
     routes=20 pods flaky 7f9c5b6d4 -90 -75 10 0.03
@@ -56,6 +60,7 @@ releases=100
     share=$(awk '$1 == "routes" && $3 > 0 { print $3 / $2 }' "$work/truth")
     for ((release = 1; release <= releases; release++)); do
         routes=20 seed=$release pods released "$release" -20 -13 2.5 "$share"
+        routes=20 seed=$release subtract=1 pods released-subtracted "$release" -20 -13 2.5 "$share"
     done
     scrape=30 deployed_hourly hourly 6 1 0.006
     scrape=30 zero=1 routes=2 deployed_hourly hourly-zero 6 5 0.004
@@ -108,12 +113,27 @@ true_percent() { awk -v ns="$1" '$1 == ns { all += $2; n += $3 } END { print 100
 saved_percent() { sed -n 's/^  errors: \(.*\)%$/\1/p' series.yaml; }
 is() { jq -ne "$1" >/dev/null || fail "not $1"; }
 
-# Print the share of the recorded releases in which rate() fails two of six checks.
-rolled_back_by_rate() {
-    local all='http_requests_total{namespace="released"' by='label_replace(rate(SERIES[2m]), "release", "$1", "pod", "web-(.*)-.*")'
+# rolled_back_by EXPRESSION NAMESPACE: print the share of the recorded releases in which that expression of SERIES fails two of six checks.
+rolled_back_by() {
+    local all="http_requests_total{namespace=\"$2\"" by="label_replace($1"', "release", "$1", "pod", "web-(.*)-.*")'
     curl -fs --noproxy '*' "http://$address/api/v1/query_range" -d "start=$(at -19)" -d "end=$(at -14)" -d step=60 --data-urlencode \
-        "query=sum by (release) (${by/SERIES/$all,code=\"200\"\}}) / sum by (release) (${by/SERIES/$all\}}) >= 0.99" |
+        "query=sum by (release) (${by//SERIES/$all,code=\"200\"\}}) / sum by (release) (${by//SERIES/$all\}}) >= 0.99" |
         jq "($releases - ([.data.result[] | select(.values | length >= 5)] | length)) / $releases"
+}
+rolled_back_by_rate() { rolled_back_by 'rate(SERIES[2m])' "${1:-released}"; }
+serve_by_victoria() { # NAMESPACES: $address and $fetch then name a VictoriaMetrics with the samples that match this pattern
+    address=127.0.0.1:$("$root/tests/cluster/free_port")
+    victoria-metrics -storageDataPath=victoria -httpListenAddr="$address" >victoria.log 2>&1 &
+    # shellcheck disable=SC2064 # this process
+    trap "kill $!; wait $!" EXIT
+    exits 0 curl -fs --noproxy '*' --retry 30 --retry-delay 1 --retry-all-errors "http://$address/health"
+    { grep -E "namespace=\"($1)\"" "$work/history" && echo "imported 1 $((now - 60))"; } | sed 's/$/000/' |
+        curl -fs --noproxy '*' --data-binary @- "http://$address/api/v1/import/prometheus"
+    for _ in {1..100}; do
+        curl -fs --noproxy '*' "http://$address/internal/force_flush" "http://$address/api/v1/query?nocache=1&query=imported&time=$((now - 60))" | grep -q imported && break
+        sleep 0.3
+    done
+    fetch=(--prometheus "http://$address")
 }
 refuse() { # STATUS TEXT: $fetch then names a store that refuses the queries with that text
     local port
@@ -191,6 +211,37 @@ test_series_that_begin_at_zero_lose_nothing() {
     has '.falseRollbacks.p > 0.1'
     exits 0 "$coalmine" sweep app.yaml canary.yaml --history history.db --error-rate 0 --runs 1000 -o json
     has "(.falseRollbacks.p - $(jq '.cells[0].rollback.p' "$out") | fabs) < 0.08"
+}
+test_the_rate_of_victoriametrics_loses_first_errors_too() {
+    serve_by_victoria 'routes|released|relabelled'
+    files routes rate
+    replay "${fetch[@]}"
+    has "(.rollback.p - $(rolled_back_by_rate) | fabs) < 0.15 and (.incident.during.failed / $(true_failures routes) - 1 | fabs) < 0.1"
+    says coalmine.dev/series
+    sed -i 's/rate(/increase(/g' canary.yaml
+    replay "${fetch[@]}" --refresh
+    has '.stopped and .firstErrors == null'
+    files routes series
+    replay "${fetch[@]}" --refresh
+    has '.stopped and .firstErrors == null'
+    files relabelled series
+    audit "${fetch[@]}"
+    has ".history.failed / $(true_failures relabelled) | . > 0.9 and . < 1.1"
+}
+test_a_collector_that_subtracts_first_samples_hides_errors_from_every_query() {
+    local last='last_over_time(SERIES[2m])'
+    local -A chance=([rate]=$(rolled_back_by_rate released-subtracted)
+        [series]=$(rolled_back_by "($last - last_over_time(SERIES[2m] offset 2m) >= 0 or $last)" released-subtracted))
+    for form in rate series; do
+        files subtracted $form
+        replay "${fetch[@]}" --refresh
+        echo "# subtracted, $form: ${chance[$form]} of the recorded releases, and $(jq .rollback.p json) of the replays" >&3
+        has "(.rollback.p - ${chance[$form]} | fabs) < 0.15 and (.incident.during.failed / $(true_failures subtracted) - 1 | fabs) < 0.15"
+        says 'your collector drops the first sample'
+        does_not_say coalmine.dev/series
+        replay --history history.db
+        says 'your collector drops the first sample'
+    done
 }
 test_a_saved_test_that_stops_more_than_the_canary_names_rate() {
     files routes rate
@@ -314,4 +365,8 @@ test_the_added_queries_read_as_many_samples_as_the_manual_says() {
     reads_at_most 1.5 'audit with rate()' "${week[@]}"
 }
 
+if ! command -v victoria-metrics >/dev/null; then
+    echo 'left out: the case that needs victoria-metrics'
+    unset -f test_the_rate_of_victoriametrics_loses_first_errors_too
+fi
 run_cases 3>&1

@@ -26,8 +26,11 @@ void first_errors_try(struct first_errors *worst, const struct whatif_plan *plan
 /* Append the figures and the remedy as sentences, without a newline. Nothing unless they matter. */
 void first_errors_say(struct strbuf *out, const struct first_errors *f,
                       const struct whatif_source *source);
+/* Append sentences on which errors are lost, and a space. */
+void first_errors_say_loss(struct strbuf *out, bool starts_are_subtracted);
 /* Append a sentence on how the Canary could count its errors without that loss. */
-void first_errors_say_remedy(struct strbuf *out, const struct whatif_source *source);
+void first_errors_say_remedy(struct strbuf *out, const struct whatif_source *source,
+                             bool starts_are_subtracted);
 /* Append the figures and the sentences as `,"firstErrors":{…}`. */
 void first_errors_write_json(struct strbuf *out, const struct first_errors *f,
                              const struct whatif_source *source);

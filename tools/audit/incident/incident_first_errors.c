@@ -70,11 +70,10 @@ void incident_add_first_errors(struct strbuf *out, const struct whatif_setup *s,
 {
     char percent[16];
 
-    strbuf_addf(out,
-                "rate() misses the first error of each pod, route, caller and status. Without that "
-                "loss, %s of the replays would be rolled back. ",
+    first_errors_say_loss(out, s->plan.model.starts_are_subtracted);
+    strbuf_addf(out, "Without that loss, %s of the replays would be rolled back. ",
                 whatif_percent(percent, sizeof percent, x->caught_without_loss));
-    first_errors_say_remedy(out, &s->source);
+    first_errors_say_remedy(out, &s->source, s->plan.model.starts_are_subtracted);
 }
 
 void incident_add_first_errors_json(struct strbuf *out, const struct whatif_setup *s,
