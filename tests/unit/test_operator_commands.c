@@ -363,6 +363,66 @@ static void take_command_away(struct opworld *v)
     opworld_patch(v, CANARY, "{\"metadata\":{\"annotations\":{\"coalmine.dev/command\":null}}}");
 }
 
+/* Another process leads, and is not heard of again. */
+static void stand_by(void)
+{
+    opworld_apply(&w, "apiVersion: coordination.k8s.io/v1\nkind: Lease\n"
+                      "metadata: {name: flagger-leader-election, namespace: test}\n"
+                      "spec: {holderIdentity: other, leaseDurationSeconds: 60, "
+                      "renewTime: \"2026-01-01T00:01:15.000000Z\"}\n");
+    w.options.leader_election = true;
+    w.options.lease_ns = "test";
+}
+
+static void deploy_and_promote_by_hand(struct opworld *v)
+{
+    release(v);
+    opworld_annotate(v, "command", "{\\\"command\\\":\\\"promote\\\"}");
+}
+
+static void deploy_another(struct opworld *v)
+{
+    opworld_set_image(v, "podinfo", "podinfo:3");
+}
+
+START_TEST(a_new_leader_refuses_a_plain_promote_that_has_waited_for_it)
+{
+    static const struct opworld_act acts[] = {
+        {90000, deploy_and_promote_by_hand}, {100000, deploy_another}, {0, NULL}};
+
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_run_for(&w, 75000);
+    stand_by();
+    w.acts = acts;
+    opworld_run_for(&w, 300000);
+    ck_assert(opworld_said(&w, "Did not promote"));
+}
+END_TEST
+
+static void cut_off_for_a_minute(struct opworld *v)
+{
+    v->starting_until_ms = v->now_ms + 60000;
+}
+
+START_TEST(a_plain_promote_is_refused_only_if_a_broken_watch_has_delayed_it)
+{
+    static const struct opworld_act during[] = {{80000, cut_off_for_a_minute},
+                                                {90000, deploy_and_promote_by_hand},
+                                                {100000, deploy_another},
+                                                {0, NULL}},
+                                    after[] = {{80000, cut_off_for_a_minute},
+                                               {240000, deploy_and_promote_by_hand},
+                                               {0, NULL}};
+
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_run_for(&w, 60000);
+    w.acts = _i ? after : during;
+    opworld_run_for(&w, 300000);
+    ck_assert_int_eq(opworld_said(&w, "Did not promote"), !_i);
+    ck_assert_int_eq(opworld_said(&w, "the rest of the analysis is skipped by a person"), _i);
+}
+END_TEST
+
 START_TEST(a_new_leader_obeys_what_stands_and_nothing_else)
 {
     static const struct opworld_act done[] = {{100000, ask_abort},
@@ -375,13 +435,7 @@ START_TEST(a_new_leader_obeys_what_stands_and_nothing_else)
     release(&w);
     opworld_run_for(&w, 15000);
     ck_assert_str_eq(phase(), "Progressing");
-    /* another process leads, and is not heard of again */
-    opworld_apply(&w, "apiVersion: coordination.k8s.io/v1\nkind: Lease\n"
-                      "metadata: {name: flagger-leader-election, namespace: test}\n"
-                      "spec: {holderIdentity: other, leaseDurationSeconds: 60, "
-                      "renewTime: \"2026-01-01T00:01:15.000000Z\"}\n");
-    w.options.leader_election = true;
-    w.options.lease_ns = "test";
+    stand_by();
     w.acts = _i ? stands : done;
     opworld_run_for(&w, 300000);
     ck_assert(opworld_said(&w, "Acting as elected leader"));
@@ -546,6 +600,8 @@ static const struct test tests[] = {
     TEST(two_commands_in_a_row_are_both_answered),
     TEST(a_command_does_not_wait_for_the_answer_to_the_one_before),
     TEST(a_command_is_heard_at_any_request),
+    TEST(a_new_leader_refuses_a_plain_promote_that_has_waited_for_it),
+    TEST_TIMES(a_plain_promote_is_refused_only_if_a_broken_watch_has_delayed_it, 2),
     TEST_TIMES(a_new_leader_obeys_what_stands_and_nothing_else, 2),
     TEST(a_command_for_a_spec_that_cannot_be_run_is_refused),
     TEST(a_command_for_a_spec_that_was_refused_is_refused),
