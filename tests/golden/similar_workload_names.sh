@@ -48,6 +48,7 @@ application() { # NAMESPACE [NAME]
 END
 }
 fits_its_own_traffic() { # [OPTION]...: of app.yaml; the Canary is then in canary.yaml
+    rm -f series.yaml
     "$coalmine" init app.yaml --prometheus "http://$address" --save-series series.yaml "$@" >canary.yaml 2>"$err" || [ $? = 1 ]
     grep -q 'min: 99}' canary.yaml || fail "$(cat "$err" canary.yaml)"
     grep -qE 'requests: (19|20) ' series.yaml || fail "$(cat series.yaml)"

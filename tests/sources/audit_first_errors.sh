@@ -167,6 +167,7 @@ test_the_past_of_a_series_is_no_new_traffic() {
         files $ns series
         audit "${fetch[@]}"
         has '.history | .requests / .secondsWithData - 2 | fabs < 0.1'
+        rm -f series.yaml
         exits 0 "$coalmine" init app.yaml "${fetch[@]}" --save-series series.yaml
         is "$(saved_percent) / $(true_percent $ns) | . > 0.7 and . < 1.3"
     done

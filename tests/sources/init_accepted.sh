@@ -62,6 +62,7 @@ is_accepted() { # NAMESPACE FILE...
     does_not_say 'not tested'
 }
 init_is_accepted() { # NAMESPACE
+    rm -f series.yaml
     exits 0 "$coalmine" init app.yaml -n "$1" --prometheus "$address" --save-series series.yaml
     cp "$out" canary.yaml
     is_accepted "$1" canary.yaml series.yaml

@@ -309,8 +309,10 @@ test_saving_the_series_prints_the_canary_and_keeps_its_exit_codes() {
     first
     refit 0 same --save-series series.yaml
     diff deploy/canary.yaml "$out"
+    rm series.yaml
     refit 0 untimed --save-series series.yaml
     says 'warning: found no series'
+    rm -f series.yaml
     refit 3 unscraped --save-series series.yaml
 }
 test_an_emptied_file_is_not_fitted_to_the_primary() {
