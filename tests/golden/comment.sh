@@ -41,8 +41,8 @@ for line in '^The scenario `repo/scenarios/cart.yaml` ends differently: Succeede
     grep -q "$line" comment.md || fail "the comment lacks $line: $(cat comment.md)"
 done
 [ "$(grep '^`' comment.md)" = '`test/old` is removed
-`test/cart`: `threshold: 5 → 1`
 `default/web`: `gate` removed from `webhooks`
+`test/cart`: `threshold: 5 → 1`
 `test/new` is new' ] || fail "the comment does not begin with the worst edits: $(cat comment.md)"
 [ "$(grep -c 'a bad minute' comment.md)" = 1 ] || fail 'a scenario of one Canary is played with another'
 "$program" replay flight.db default/web --quiet --spec repo/deploy/web.yaml | grep -q '^default/web: 1 of 3 releases would have ended differently' || fail 'replay says otherwise'

@@ -97,8 +97,9 @@ test_an_unedited_policy_gets_one_line_but_all_its_json() {
     jq -e '.proof.verdict == "holds" and .verdicts.of == 2' "$out"
 }
 
-test_a_removed_canary_is_worse_but_exits_0() {
-    compare "1,/^---/d; \$a ---\n$workload" --exit-code
+test_a_removed_canary_is_worse_and_exits_1() {
+    compare "1,/^---/d; \$a ---\n$workload"
+    exits 1 "$coalmine" diff old.yaml new.yaml --exit-code
     equals "$(cat "$out")" $'`shop/web` is removed\n\n✗ **Worse:** this Canary no longer protects its workload.'
 }
 
@@ -157,7 +158,7 @@ test_a_namesake_does_not_hide_a_removed_canary() {
     write_environments
     rm after/prod/canary.yaml
     echo "$workload" | tee after/dev/app.yaml >after/prod/app.yaml
-    exits 0 "$coalmine" diff before after
+    exits 1 "$coalmine" diff before after --exit-code
     equals "$(head -n 1 "$out")" '`shop/web (before/prod/canary.yaml)` is removed'
     says 'this Canary no longer protects its workload'
 }

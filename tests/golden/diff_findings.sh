@@ -281,4 +281,27 @@ test_a_name_that_neither_side_has_gets_one_line() {
     grep 'neither side' "$err"
 }
 
+test_a_removal_is_worse_only_if_one_more_workload_is_unprotected() {
+    mkdir -p before/deploy deploy
+    cart | tee before/deploy/cart.yaml >deploy/cart.yaml
+    cart 's/cart/till/; s/shop/dev/; 1,/^---/d' | tee before/deploy/dev.yaml >deploy/dev.yaml
+    cart s/cart/till/ >before/deploy/till.yaml
+    compare 0
+    does_not_say ✗
+    cart 's/cart/till/; 1,/^---/d' >deploy/till.yaml
+    compare 1
+    says 'no longer protects its workload'
+}
+
+test_a_new_canary_that_fails_its_test_is_worse_but_a_blind_one_is_better_than_none() {
+    mkdir -p before/deploy deploy
+    cart | tee before/deploy/cart.yaml >deploy/cart.yaml
+    cart 's/cart/till/; s/min: 99/min: 40/' >deploy/till.yaml
+    compare 1
+    says '✗ **Test:**'
+    cart 's/cart/till/; s/request-success-rate/request-duration/; s/min: 99/max: 500/; /webhooks:/,+1d' >deploy/till.yaml
+    compare 0
+    says '? **Test:**'
+}
+
 run_cases

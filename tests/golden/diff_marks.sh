@@ -194,9 +194,9 @@ test_without_gather_the_window_is_another() {
 
 test_a_removal_is_worse_while_the_workload_stays_anywhere() {
     edit '1,/^---/d'
-    marks ✗ 0 'no longer protects its workload'
+    marks ✗ 1 'no longer protects its workload'
     edit '1,/^---/d; s/shop/retail/'
-    marks ✗ 0
+    marks ✗ 1
     edit '1,/selector/d'
     marks '?' 0
     exits 0 "$coalmine" diff old.yaml new.yaml -o json
@@ -205,9 +205,9 @@ test_a_removal_is_worse_while_the_workload_stays_anywhere() {
 
 test_a_canary_that_moves_without_its_workload_is_worse() {
     edit '1,/^---/s/shop/retail/'
-    marks ✗ 0 'no longer protects its workload'
+    marks ✗ 1 'no longer protects its workload'
     add_second_service
-    marks ✗ 0 'no longer protects its workload'
+    marks ✗ 1 'no longer protects its workload'
 }
 
 test_a_canary_that_only_writes_out_its_namespace_is_unchanged() {
@@ -216,9 +216,9 @@ test_a_canary_that_only_writes_out_its_namespace_is_unchanged() {
     says 'the release policy is unchanged'
     echo '--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: cart, namespace: shop}, spec: {replicas: 20,
       selector: {matchLabels: {app: cart}}, template: {metadata: {labels: {app: cart}}, spec: {containers: [{name: app, image: app}]}}}}' >>new.yaml
-    marks ✗ 0 'no longer protects its workload'
+    marks ✗ 1 'no longer protects its workload'
     edit 's/^  name: cart$/&\n  namespace: shop/' '/^  namespace: shop$/d; s/, namespace: shop/, namespace: default/'
-    marks ✗ 0 'no longer protects its workload'
+    marks ✗ 1 'no longer protects its workload'
 }
 
 test_a_moved_canary_is_compared() {

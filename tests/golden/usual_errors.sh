@@ -76,12 +76,12 @@ test_the_odds_are_those_of_the_binomial_distribution() {
         and .notes[-1] == "chance decides: \(.odds.healthy.rolledBack) of 1000 healthy releases are rolled back"' "$out"
 }
 
-test_a_small_loss_is_no_cross_but_keeps_the_exit_code_of_an_older_file() {
+test_a_small_loss_is_no_cross_and_exits_0() {
     service 8 0.1%
     edit 's/min: 98/min: 99.9/'
     compare 0 series.yaml --runs 4000
     verdict_is '✓ *'
-    compare 1 "$old_series" --runs 4000
+    compare 0 "$old_series" --runs 4000
     verdict_is "$doubt the error rate is assumed. *"
     says 'instead of 0% (the error rate is assumed).'
     says '| 8 | 0.1% (assumed) | healthy |'
@@ -93,6 +93,23 @@ test_an_assumed_service_gets_a_question_mark_with_the_proof() {
     verdict_is "$doubt no traffic data was given. *request-mean-duration*below 15. In the new policy, no check is weaker."
     compare 0 -o json
     jq -e '.proof.verdict == "holds" and .losses == [] and .goodReleases.assumesErrors and .goodReleases.doubt' "$out"
+}
+
+test_a_loss_at_an_assumed_error_rate_is_only_a_doubt() {
+    edit 's/min: 98/min: 99.95/'
+    compare 0
+    verdict_is '? *healthy release with 0.1% errors*error rate*assumed*'
+    does_not_say ✗
+    edit 's/min: 98/min: 99.95/; s/max: 100/max: 900/'
+    compare 1
+    verdict_is '✗ *'
+}
+
+# A p99 of 140ms sometimes breaks the bound of 100ms in a check, whatever the error rate is.
+test_a_loss_that_needs_no_errors_keeps_its_cross() {
+    edit 's/threshold: 3/threshold: 1/'
+    compare 1 --rps 8 --latency 20ms,140ms
+    verdict_is '✗ *at 8 req/s, a healthy release*'
 }
 
 test_an_edit_of_the_alerts_needs_no_measurement() {
@@ -116,7 +133,7 @@ test_a_stricter_metric_without_saved_values_stays_in_doubt() {
 test_five_percent_errors_are_never_called_healthy() {
     edit 's/min: 98/min: 94/; s/threshold: 3/threshold: 1/'
     sed -i 's/min: 98/min: 94/' old.yaml
-    compare 1 --rps 20
+    compare 0 --rps 20
     says '| 5% | tolerated |'
     does_not_say 'healthy release with 5%'
     service 20 0.1%
@@ -205,7 +222,7 @@ test_a_new_canary_says_what_it_stops() {
     verdict_is '? *the saved series lack the values of queue.'
     sed -i '$d' new.yaml
     service 200 3%
-    compare 0 series.yaml
+    compare 1 series.yaml
     verdict_is '✗ *rolls back * healthy releases, because metric request-success-rate is usually 97*'
 }
 

@@ -425,6 +425,11 @@ void edits_add_move(cJSON *edits, const char *was, const char *is)
         add((struct walk){.edits = edits}, build_strf("name: %s → %s", was, is), NULL, NULL);
 }
 
+void edits_add_scrape(cJSON *edits)
+{
+    add((struct walk){.edits = edits}, build_str("scrape"), "changed", NULL);
+}
+
 void edits_write(struct strbuf *out, const char *name, const cJSON *edits, bool markdown)
 {
     void (*const quote)(struct strbuf *, const char *) =

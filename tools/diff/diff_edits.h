@@ -23,6 +23,8 @@ cJSON *edits_between(const struct manifests *old_files, const struct document *o
                      enum edits_scope scope);
 /* Add the edit of a Canary's NAMESPACE/NAME, if `was` and `is` differ. */
 void edits_add_move(cJSON *edits, const char *was, const char *is);
+/* Add an edit of the objects that get the Canary's pods scraped. */
+void edits_add_scrape(cJSON *edits);
 /*
  * Give a Canary the interval, steps, threshold, bake time and coalmine.dev/replicas of `from`. A
  * NULL `from` removes them.

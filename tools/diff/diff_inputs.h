@@ -6,6 +6,7 @@
 #define COALMINE_COMPARE_DIFF_INPUTS_H
 
 #include "tools/diff/diff_findings.h"
+#include "tools/diff/diff_scrapes.h"
 #include "tools/files/manifests.h"
 
 enum diff_side { DIFF_BEFORE, DIFF_AFTER, DIFF_SIDES };
@@ -25,6 +26,7 @@ struct diff_inputs {
     struct named_paths *paths[DIFF_SIDES]; /* in which a scenario's "-" means that side */
     struct overlays *overlays[DIFF_SIDES]; /* NULL = that side has no kustomization */
     struct side_findings findings[DIFF_SIDES];
+    struct side_scrapes scrapes[DIFF_SIDES];
 };
 
 /*

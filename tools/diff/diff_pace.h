@@ -29,6 +29,7 @@ struct pace_change {
     struct healthy_release healthy[2]; /* before and after; also if the pace is not edited */
     struct claim rest; /* what is proved about the other edits; it holds if there are none */
     struct bad_release bad; /* the one whose cost rises over a tenth; or else the mildest one */
+    bool costs_double;      /* some bad release costs over twice as much, or is no longer stopped */
 };
 
 /*

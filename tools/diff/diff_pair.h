@@ -41,6 +41,7 @@ struct diff_pair {
     bool has_new_findings; /* `check` has some, in any object, so no verdict gets a ✓ */
     cJSON *gone_findings;  /* see gone_findings_between(); NULL if there was none before */
     bool has_repair;       /* a metric could never pass, so the old figures are no baseline */
+    size_t row_lost_without_errors; /* from 1: it has worsened at any error rate; 0 = none */
     bool has_user_rpm;     /* the option was given */
     struct test_case test; /* of a new Canary */
     struct side a, b;
@@ -65,6 +66,7 @@ void diff_find_first_errors(struct diff_pair *p);
 /*
  * Check whether the new policy may be worse: a table row has worsened, a loss was found, the proof
  * has a counterexample beside a change of pace, or a scenario or recorded release ends differently.
+ * Healthy releases that are lost only at an assumed error rate do not count.
  */
 bool diff_is_worse(const struct diff_pair *p);
 bool diff_is_shown_worse(const struct diff_pair *p); /* there is a ✗ */

@@ -48,6 +48,28 @@ const struct exporter *exporter_of_series(const char *name)
     return NULL;
 }
 
+/* The name of a recording rule, which has colons, may have the exporter's word anywhere. */
+static bool has_word_of(const char *name, const char *const *words)
+{
+    for (; *words; words++) {
+        const char *at = strstr(name, *words);
+
+        if (at == name || (at && strchr(name, ':')))
+            return true;
+    }
+    return false;
+}
+
+bool exporter_is_infrastructure(const char *name)
+{
+    static const char *const of_cluster[] = {"container_", "kube_", "kubelet_", "node_", NULL};
+
+    for (const struct exporter *e = exporters; e < EXPORTERS_END; e++)
+        if (has_word_of(name, e->words))
+            return true;
+    return has_word_of(name, of_cluster);
+}
+
 /* ---- labels ---- */
 
 /* clang-format off */

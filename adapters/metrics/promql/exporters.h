@@ -120,6 +120,8 @@ const struct exporter *exporter_of_family(const char *family);
  * may end in _bucket, _sum or _count.
  */
 const struct exporter *exporter_of_series(const char *name);
+/* Check whether a mesh, a gateway or Kubernetes exports the series `name`, and no application. */
+bool exporter_is_infrastructure(const char *name);
 
 /* What the value of a label names, in the series of any exporter or scraper. */
 enum label_subject {
