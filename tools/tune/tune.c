@@ -535,6 +535,7 @@ static void add_setting(struct strbuf *out, const struct tuning *t, const struct
         strbuf_addc(out, ',');
         strbuf_release(&harm);
     }
+    strbuf_addf(out, "\"runs\":%llu,", (unsigned long long)c->results->runs);
     member(out, "falseRollback", c->false_rollback);
     strbuf_addc(out, ',');
     member(out, "caught", 1 - c->missed);
