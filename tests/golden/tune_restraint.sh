@@ -66,4 +66,53 @@ test_a_scenario_of_another_canary_does_not() {
     advises 2 . --name api
 }
 
+# The objective is missed at 2 req/s. The same grid gets all runs with --set, which does not avoid the overlapping windows of CM204.
+test_the_race_finds_what_all_runs_find() {
+    local unwarned='def seconds: (.[:-1] | tonumber) * (if endswith("m") then 60 else 1 end);
+        .settings[] | select([.set[]] | ((.[2] | seconds) / (.[0] | seconds) | ceil) < .[1])'
+    repository Succeeded
+    sed -i 's/stepWeight: 10/stepWeights: [25, 50]/; /maxWeight/d' deploy/canary.yaml
+    exits 0 "$coalmine" tune deploy --rps 2 --runs 2400 -o json
+    cp "$out" raced.json
+    jq -e 'any(.settings[]; .runs == 150) and all(.settings[] | select(.meets); .runs == 2400)' raced.json
+    exits 0 "$coalmine" tune deploy --rps 2 --runs 2400 -o json --set analysis.interval=15s,30s,1m,2m,5m \
+        --set analysis.threshold=2,3,5,8,12 --set 'analysis.metrics[0].interval=30s,1m,5m'
+    jq -e 'all(.settings[]; .runs == 2400)' "$out"
+    equals "$(jq -c '.settings[0] | [.set, .rates]' raced.json)" "$(jq -c "first($unwarned) | [.set, .rates]" "$out")"
+}
+
+# A release takes five intervals, so 25m.
+tune_slow_canary() { # EXIT-CODE [OPTION]...
+    if [ ! -e history.db ]; then
+        repository Succeeded
+        sed -i 's/interval: [0-9]*[sm]/interval: 5m/; s/threshold: 5/threshold: 3/; s/stepWeight: 10/stepWeight: 25/' deploy/canary.yaml
+        exits 0 "$coalmine" audit deploy --generate --since 3d --history history.db --runs 100
+    fi
+    exits "$1" "$coalmine" tune deploy --history history.db --runs 400 --max-false-rollbacks 20% "${@:2}"
+}
+test_a_stated_duration_binds_with_a_history() {
+    tune_slow_canary 0 --max-duration 25m
+    says 'The Canary meets the objective'
+    tune_slow_canary 0 --max-duration 16m
+    says 'Recommended: interval: 5m → 3m'
+    tune_slow_canary 1 --max-duration 20s -o json
+    jq -e '(.found | not) and .bolderAdvice == null and .leftOutPeriods == []' "$out"
+}
+test_the_default_duration_does_not() {
+    tune_slow_canary 0
+    sed -i 's/interval: 5m/interval: 10m/' deploy/canary.yaml
+    tune_slow_canary 0
+    says 'The Canary meets the objective'
+}
+test_a_limit_that_costs_a_fault_names_the_option_that_reaches_it() {
+    local options
+    tune_slow_canary 1 --max-duration 8m
+    mapfile -t options < <(grep -o -- '--give-up=[a-z-]*' "$out")
+    tune_slow_canary 0 --max-duration 8m "${options[@]}" --write
+    says 'metric interval: 5m → '
+    exits 0 "$coalmine" check --fail-on warning deploy
+    tune_slow_canary 0 --max-duration 8m
+    says 'The Canary meets the objective'
+}
+
 run_cases
