@@ -8,6 +8,13 @@
 #include "engine/real.h"
 
 #define TWO_64 18446744073709551616.0
+/*
+ * The binomial samplers first try plain products in place of logarithms. Up to so many trials, both
+ * ways differ by far less than the margin. Closer calls take the logarithms, so no draw changes.
+ */
+#define QUICK_TRIALS 1000000
+#define QUICK_MARGIN 1e-6
+#define QUICK_STEPS 40 /* from the mode; a longer product is no faster */
 
 double stat_sqrt(double x)
 {
@@ -247,23 +254,59 @@ uint64_t stat_poisson(struct rng *r, double mean)
     return k;
 }
 
-static uint64_t binomial_small(struct rng *r, uint64_t n, double p)
+static double power(double x, uint64_t n)
 {
-    double odds = p / (1 - p), u = rng_unit(r), f;
+    double product = 1;
+
+    for (; n > 0; n >>= 1, x *= x)
+        product *= n & 1 ? x : 1;
+    return product;
+}
+
+/*
+ * Find the number of hits at which the distribution passes `u`. `f` is the chance of no hit. Sets
+ * `*ret_is_close` if a slightly different `f` could give another number.
+ */
+static uint64_t invert_binomial(uint64_t n, double odds, double f, double u, bool *ret_is_close)
+{
     uint64_t k = 0;
 
-    /* 1 - np is below the chance of no hit, so most draws of a rare event need no logarithm. */
-    if (u < 1 - (double)n * p - 1e-9)
-        return 0;
-    f = real_exp((double)n * real_log1p(-p));
-    while (u >= f && k < n) {
+    while (u >= f && k < n && k <= 200) {
         u -= f;
         k++;
         f *= odds * (double)(n - k + 1) / (double)k;
-        if (k > 200)
-            break;
     }
+    *ret_is_close = u < QUICK_MARGIN || f - u < QUICK_MARGIN;
     return k;
+}
+
+static uint64_t binomial_small(struct rng *r, uint64_t n, double p)
+{
+    const double odds = p / (1 - p), u = rng_unit(r);
+    bool is_close = true;
+    uint64_t k = 0;
+
+    /* 1 - np is below the chance of no hit, so most draws of a rare event end here. */
+    if (u < 1 - (double)n * p - 1e-9)
+        return 0;
+    if (n <= QUICK_TRIALS)
+        k = invert_binomial(n, odds, power(1 - p, n), u, &is_close);
+    if (is_close)
+        k = invert_binomial(n, odds, real_exp((double)n * real_log1p(-p)), u, &is_close);
+    return k;
+}
+
+/* Divide the chance of `k` hits in `n` trials by that of `mode` hits. */
+static double ratio_to_mode(double n, double odds, double mode, double k)
+{
+    const double low = k < mode ? k : mode;
+    double above = 1, below = 1;
+
+    for (int i = (int)absolute(k - mode); i > 0; i--) {
+        above *= odds * (n - low - i + 1);
+        below *= low + i;
+    }
+    return k < mode ? below / above : above / below;
 }
 
 static uint64_t binomial_large(struct rng *r, uint64_t n, double p)
@@ -282,11 +325,20 @@ static uint64_t binomial_large(struct rng *r, uint64_t n, double p)
             continue;
         if (us >= 0.07 && v <= ceiling)
             return (uint64_t)k;
+        v = v * alpha / (a / (us * us) + b);
+        if (n <= QUICK_TRIALS && absolute(k - mode) <= QUICK_STEPS) {
+            const double ratio = ratio_to_mode(m, p / (1 - p), mode, k);
+
+            if (v < ratio * (1 - QUICK_MARGIN))
+                return (uint64_t)k;
+            if (v > ratio * (1 + QUICK_MARGIN))
+                continue;
+        }
         /* Most draws end above, and need none of these logarithms. */
         double log_odds = real_log(p / (1 - p));
         double h = real_lgamma(mode + 1) + real_lgamma(m - mode + 1);
 
-        v = real_log(v * alpha / (a / (us * us) + b));
+        v = real_log(v);
         if (v <= h - real_lgamma(k + 1) - real_lgamma(m - k + 1) + (k - mode) * log_odds)
             return (uint64_t)k;
     }

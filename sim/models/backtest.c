@@ -239,7 +239,8 @@ static void recall(const struct whatif_case *c, uint32_t n, const struct history
     else
         ret->failed = (uint64_t)(share_of(c, h, slot, 0, 1) * (double)left + dice);
     for (uint32_t b = 0; b < c->bucket_count; b++) {
-        double share = b + 1 < c->bucket_count ? share_of(c, h, slot, b + 1, slowdown) : 0;
+        double share =
+            left > 0 && b + 1 < c->bucket_count ? share_of(c, h, slot, b + 1, slowdown) : 0;
         uint64_t slower = share > 0 ? (uint64_t)(share * n + dice) : 0;
 
         slower = slower < left ? slower : left;
