@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/stat.h"
+#include "tools/whatif/cell.h"
 
 #define FIRST_RUNS 100u
 #define SURE_Z 3.0 /* many faults are judged early, so each needs more than 95 % */
@@ -158,19 +159,23 @@ int faults_missed(const struct whatif_plan *plan, size_t setting, size_t rate, u
 {
     /* The faults that short releases miss come first. */
     static const int order[FAULTS] = {4, 5, 6, 7, 3, 8, 2, 9, 1, 0, 10, 11};
+    struct last_table tables = {0};
+    struct whatif_plan sharing = *plan;
     unsigned set = 0;
+    int rc = 0;
 
-    for (int k = 0; k < FAULTS && !(first_only && set); k++) {
+    sharing.tables = &tables;
+    for (int k = 0; rc == 0 && k < FAULTS && !(first_only && set); k++) {
         bool missed = false;
-        int rc =
-            among >> order[k] & 1 ? is_missed(plan, setting, rate, &faults[order[k]], &missed) : 0;
 
-        if (rc != 0)
-            return rc;
+        if (among >> order[k] & 1)
+            rc = is_missed(&sharing, setting, rate, &faults[order[k]], &missed);
         set |= (unsigned)missed << order[k];
     }
-    *ret_missed = set;
-    return 0;
+    cell_drop_tables(&tables);
+    if (rc == 0)
+        *ret_missed = set;
+    return rc;
 }
 
 void faults_add_names(struct strbuf *out, unsigned set)

@@ -271,7 +271,8 @@ static int run_cell(const struct whatif_plan *plan, size_t cell, uint32_t thread
 int whatif_run_cell(const struct whatif_plan *plan, size_t cell, struct whatif_result *ret_result)
 {
     struct last_table table = {0};
-    int rc = run_cell(plan, cell, plan->threads ? plan->threads : 1, &table, ret_result);
+    int rc = run_cell(plan, cell, plan->threads ? plan->threads : 1,
+                      plan->tables ? plan->tables : &table, ret_result);
 
     cell_drop_tables(&table);
     return rc;
