@@ -11,7 +11,7 @@ fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
 gzip -dc tests/golden/stored/flight-1.db.gz >"$work/stored.db" || exit 1
 "${BUILD:-build}/tests/test_flight" --write "$work/night.db" >/dev/null || exit 1
 
-for kind in 0 2 3; do
+for kind in 0 2 3 6; do
     "${BUILD:-build}/tests/test_flight" --write "$work/kind$kind.db" $kind >/dev/null || exit 1
 done
 
@@ -31,6 +31,7 @@ for db in "$work"/*.db; do
         releases=$((releases + 1))
     done < <(jq -r '"\(.namespace)/\(.name) \(.began) \(.at)"' "$work/$name.json")
 done
+"$coalmine" scenario "$work/kind6.db" test/podinfo | grep -A1 '^  stop:' | grep -q 200 || fail 'the yes of a rollback webhook is not stated'
 [ $releases -ge 7 ] || fail "only $releases releases were tried"
 
 # Of a release on top of another the first ends where it was replaced, and the second is no scenario.
