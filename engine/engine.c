@@ -172,6 +172,7 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
     r->primary_ready = r->primary_late = r->primary_is_new = false;
     r->primary_pods = PODS_UNKNOWN;
     r->pending = r->gaps = r->forgiven = 0;
+    r->denial = DENIAL_NONE;
     r->waits = FOR_UNSEEN;
     r->stage = RELEASE_UNKNOWN;
     r->canary_overdue = r->recreates = r->too_soon = false;

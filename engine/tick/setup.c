@@ -45,6 +45,8 @@ static void take_status(struct tick *t)
     set_facts(t);
     if (t->a->target_paused && has(t, F_IN_PROGRESS))
         r->facts |= F_TARGET_PAUSED | F_COMMAND;
+    if (t->a->alerts_denied && has(t, F_ANALYSING) && !has(t, F_MEND))
+        note_denial(t, DENIAL_SOME);
     if (!has(t, F_ANALYSING))
         r->failed_unsaved = 0;
     if (!has(t, F_ANALYSING | F_WAITING)) /* the answer to the save that cleared it was lost */

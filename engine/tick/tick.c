@@ -24,7 +24,9 @@ static flow_t analyse(struct tick *t)
         if (threshold_is_reached(t)) /* G25, by the checks of earlier ticks */
             RETURN(roll_back(t));
         CALL(run_check(t)); /* G26, G27 */
-        CALL(advance(t));   /* G28, G29 */
+        if (is_denied(t))
+            return wait_for_permission(t);
+        CALL(advance(t)); /* G28, G29 */
     }
     return END;
 }

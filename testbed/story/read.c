@@ -109,7 +109,8 @@ static bool read_answer(struct story_reader *s, const struct node *n, struct sto
     a->body = "ok";
     if (node_is(n, "open"))
         return true;
-    if (node_is(n, "closed")) {
+    a->is_denied = node_is(n, "denied");
+    if (node_is(n, "closed") || a->is_denied) {
         a->status = 403;
         a->body = "closed";
         return true;
@@ -121,7 +122,7 @@ static bool read_answer(struct story_reader *s, const struct node *n, struct sto
         field_text(&s->r, node_get(n, "body"), &a->body);
         field_duration(&s->r, node_get(n, "takes"), &a->takes_ms);
     } else if (n->kind != NODE_INT) {
-        field_error(&s->r, n, "write open, closed, a status, or {status: 500, body: TEXT}",
+        field_error(&s->r, n, "write open, closed, denied, a status, or {status: 500, body: TEXT}",
                     "unknown answer \"%s\"", n->text ? n->text : node_kind_name(n->kind));
         return false;
     } else if (!field_int(&s->r, n, 100, 599, &status)) {

@@ -66,6 +66,7 @@ struct story_answer {
     int status;
     const char *body;
     ms_t takes_ms;
+    bool is_denied; /* the operator's settings forbid the call */
 };
 
 /* What a metric says from some time on. */

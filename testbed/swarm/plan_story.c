@@ -312,13 +312,13 @@ static void answer(struct teller *t, const struct story_answer *answers, size_t 
 
 static void set_gates(struct teller *t, bool open)
 {
-    static const struct story_answer closed[] = {{"confirm-rollout", 403, "no", 0},
-                                                 {"confirm-traffic-increase", 403, "no", 0},
-                                                 {"confirm-promotion", 403, "no", 0}};
-    static const struct story_answer usual[] = {{"confirm-rollout", 200, "ok", 0},
-                                                {"confirm-traffic-increase", 200, "ok", 0},
-                                                {"confirm-promotion", 200, "ok", 0},
-                                                {"rollback", 403, "no", 0}};
+    static const struct story_answer closed[] = {{"confirm-rollout", 403, "no", 0, false},
+                                                 {"confirm-traffic-increase", 403, "no", 0, false},
+                                                 {"confirm-promotion", 403, "no", 0, false}};
+    static const struct story_answer usual[] = {{"confirm-rollout", 200, "ok", 0, false},
+                                                {"confirm-traffic-increase", 200, "ok", 0, false},
+                                                {"confirm-promotion", 200, "ok", 0, false},
+                                                {"rollback", 403, "no", 0, false}};
 
     if (open)
         answer(t, usual, sizeof(usual) / sizeof(usual[0]));

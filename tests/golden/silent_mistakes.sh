@@ -150,6 +150,8 @@ test_what_one_namespace_of_a_cluster_leaves_out() {
     says 'MetricTemplate shared/own is in another namespace'
     template 'sum(queue_length{pod=~"{{ pods }}"})'
     sed -i s/shop/shared/ template.yaml
-    exits 0 "${check[@]}" -n shop template.yaml
+    exits 1 "${check[@]}" -n shop template.yaml
+    says 'the credentials of shared/own are not shared [CM786]'
+    exits 0 "${check[@]}" -n shop template.yaml --shared-namespaces other,shared
 }
 run_cases

@@ -438,6 +438,30 @@ static void deploy_with_late_data(void)
     deploy_bad();
 }
 
+static void expect_on_screen(const char *words)
+{
+    const char *screen = user_status();
+
+    ck_assert_msg(strstr(screen, words), "no '%s' in:\n%s", words, screen);
+}
+
+static char shared_namespaces[16];
+
+static void use_alert_provider_of_another_team(void)
+{
+    deploy_bad();
+    user_awaits("Progressing");
+    opworld_patch(&w, USER_CANARY,
+                  SPEC("\"analysis\":{\"alerts\":[{\"name\":\"chat\","
+                       "\"providerRef\":{\"name\":\"chat\",\"namespace\":\"ops\"}}]}"));
+}
+
+static void share_namespace(void)
+{
+    expect_on_screen("add ops to the chart's value sharedNamespaces");
+    snprintf(shared_namespaces, sizeof shared_namespaces, "ops");
+}
+
 enum mode { BY_ISTIO, BY_GATEWAY, BY_PODS, IN_PLACE };
 
 /* clang-format off */
@@ -471,6 +495,7 @@ static const struct way_out {
     [FOR_WARM_UP]      = {deploy_slow_version, "warming up", do_nothing},
     [FOR_NEXT_CHECK]   = {forgive_one_check, "its next check", do_nothing},
     [FOR_LATE_DATA]    = {deploy_with_late_data, "the newest data", do_nothing},
+    [FOR_PERMISSION]   = {use_alert_provider_of_another_team, "the operator's setting", share_namespace},
 };
 /* clang-format on */
 
@@ -500,13 +525,6 @@ static void settle(void)
 {
     user_watches_pods(see_pod);
     user_waits(2 * MINUTE_MS);
-}
-
-static void expect_on_screen(const char *words)
-{
-    const char *screen = user_status();
-
-    ck_assert_msg(strstr(screen, words), "no '%s' in:\n%s", words, screen);
 }
 
 static void refuse_on_screen(const char *words)
@@ -576,6 +594,7 @@ START_TEST(the_advice_for_each_wait_stops_a_bad_version)
     tried = (enum release_wait)_i;
     ck_assert_msg(ways_out[tried].follow, "add a way out of '%s'", release_wait_name(tried));
     ck_assert_ptr_null(strstr(release_wait_advice(tried), "promote"));
+    w.options.shared_namespaces = shared_namespaces;
     w.options.limits.all = tried == FOR_TURN;
     install(ways_out[tried].mode);
     user_acts(&w, follow_advice);

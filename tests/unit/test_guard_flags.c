@@ -137,6 +137,31 @@ START_TEST(a_metadata_service_is_refused_without_the_flag)
 }
 END_TEST
 
+/* The options get the port of the template's server, which stands for a sidecar. */
+static const struct {
+    const char *option, *refusal;
+} sidecars[] = {
+    {"--cluster-name ", "add --allow-loopback="},
+    {"--allow-loopback 1 --cluster-name ", "add --allow-loopback="},
+    {"--allow-loopback 1,", NULL},
+    {"--metrics-server http://127.0.0.1:", NULL},
+    {"--profile flagger-1.44 --cluster-name ", NULL},
+};
+
+START_TEST(in_a_pod_loopback_is_allowed_by_port)
+{
+    const struct server_options listen = {.address = "127.0.0.1", .handler = mock_answer};
+    struct server *sidecar;
+
+    ck_assert_int_eq(server_start_thread(&listen, &sidecar), 0);
+    start_cluster(TEXT("http://127.0.0.1:%u", server_port(sidecar)), "");
+    live.environment = "KUBERNETES_SERVICE_HOST=127.0.0.1"; /* its kubeconfig still counts */
+    live_start_operator(TEXT("%s%u", sidecars[_i].option, server_port(sidecar)));
+    expect_refusal(sidecars[_i].refusal);
+    server_stop(sidecar);
+}
+END_TEST
+
 static const char *const reaches[] = {"--allow-link-local", "", "--allow-link-local --dry-run"};
 
 /* The mock is the proxy, so that a refusal makes libcurl try no other address of the name. */
@@ -362,6 +387,27 @@ START_TEST(a_flag_forbids_the_templates_of_other_namespaces)
     start_cluster(live.mock, "");
     live_start_operator(references[_i].options);
     expect_refusal(references[_i].refusal);
+}
+END_TEST
+
+static const struct {
+    const char *options, *refusal;
+} sharings[] = {
+    {"", "add default to the chart's value sharedNamespaces"},
+    {"--shared-namespaces a,defaults", "add default to the chart's value sharedNamespaces"},
+    {"--shared-namespaces a,default", NULL},
+    {"--allow-cross-namespace-refs", NULL},
+    {"--profile flagger-1.44", NULL},
+};
+
+START_TEST(a_flag_shares_the_credentials_of_a_namespace)
+{
+    start_cluster(live.mock, "headers: {X-Tenant: [made-up]}");
+    live_start_operator(sharings[_i].options);
+    WAIT_UNTIL(logged(AVAILABLE) || logged("is held"));
+    ck_assert_msg(logged(sharings[_i].refusal ? sharings[_i].refusal : AVAILABLE), "%.2000s",
+                  live_read("log"));
+    ck_assert_int_eq(mock_heard("/template") == 0, sharings[_i].refusal != NULL);
 }
 END_TEST
 
@@ -726,6 +772,7 @@ static const struct test tests[] = {
     PROCESSES("network"),
     TEST_TIMES(a_metadata_service_is_refused_without_the_flag, 2),
     TEST_EACH(the_dashboard_asks_only_the_gates_that_the_operator_may_call, reaches),
+    TEST_EACH(in_a_pod_loopback_is_allowed_by_port, sidecars),
     TEST(the_operator_does_not_call_its_own_dashboard),
     TEST_EACH(only_an_error_response_is_quoted, pages),
     TEST_EACH(a_template_verifies_its_server_unless_it_says_otherwise, certificates),
@@ -738,6 +785,7 @@ static const struct test tests[] = {
     TEST_TIMES(the_credentials_of_the_metrics_server_go_to_no_address_of_a_team, 2),
     PROCESSES("scope"),
     TEST_EACH(a_flag_forbids_the_templates_of_other_namespaces, references),
+    TEST_EACH(a_flag_shares_the_credentials_of_a_namespace, sharings),
     TEST(the_operator_of_one_namespace_leaves_the_others_alone),
     TEST_TIMES(no_secret_is_copied_without_config_tracking, 2),
     TEST(a_dry_run_writes_nothing_and_calls_no_hook),

@@ -188,6 +188,7 @@ static bool read_options(const struct args *args, struct check_options *o)
                           "clusteranalysistemplates,hpa -A -o yaml'");
         return false;
     }
+    o->shared_namespaces = args_get(args, "shared-namespaces", NULL);
     o->cross_refs_blocked = args_has(args, "no-cross-namespace-refs");
     if (rps && (!num_parse(rps, strlen(rps), &o->rps) || !(o->rps > 0))) {
         usage_error(args, "--rps takes a number above 0, not '%s'", rps);
@@ -347,6 +348,7 @@ const struct verb verb_check = {
              .fallback = "15s",
              .group = "Environment"},
             {.name = "no-cross-namespace-refs", .group = "Environment"},
+            {.name = "shared-namespaces", .value = "LIST", .group = "Environment"},
             {.name = "explain", .value = "ID", .group = "Rules"},
             {.name = "list", .group = "Rules"},
             {.name = NULL},

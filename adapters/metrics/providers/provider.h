@@ -50,6 +50,7 @@ struct metric_provider_spec {
     int64_t since_ms; /* the canary has had no traffic before this time; 0 = unknown */
     const char *only_namespace; /* the only one that may be read through `kube`; NULL = any */
     const char *refusal;        /* with only_namespace: why no other may be read */
+    bool *was_refused;          /* set to true if a query names another; may be NULL */
     bool guards_identity; /* Amazon's credentials of the environment are sent to Amazon only */
     struct token_store *tokens; /* where tokens of clouds are kept; NULL = nowhere */
     /* Each is true where Flagger's reading is wanted: metric_reading sets them. */

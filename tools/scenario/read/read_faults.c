@@ -39,9 +39,10 @@ static void read_fault_calls(struct loader *l, const struct node *n, struct faul
 
 bool read_fault(struct loader *l, const struct node *n, struct fault_plan *f)
 {
-    static const char *const outcomes[] = {"retry", "failed", "unread", "given-up", "crash", NULL};
-    static const uint8_t values[] = {OUTCOME_RETRY, OUTCOME_FAILED, OUTCOME_UNREAD,
-                                     OUTCOME_GIVEN_UP, FAULT_CRASH};
+    static const char *const outcomes[] = {"retry", "failed", "unread", "given-up",
+                                           "crash", "denied", NULL};
+    static const uint8_t values[] = {OUTCOME_RETRY,    OUTCOME_FAILED, OUTCOME_UNREAD,
+                                     OUTCOME_GIVEN_UP, FAULT_CRASH,    OUTCOME_DENIED};
     uint32_t outcome;
     double share;
     ms_t lasts;
@@ -64,6 +65,12 @@ bool read_fault(struct loader *l, const struct node *n, struct fault_plan *f)
     field_enter(&l->r, "outcome");
     if (field_choice(&l->r, node_get(n, "outcome"), outcomes, "outcome", &outcome))
         f->outcome = values[outcome];
+    if (f->outcome == OUTCOME_DENIED)
+        f->text = "the operator's settings forbid it";
+    if (f->outcome == OUTCOME_DENIED && f->ask != ASK_HOOK && f->ask != ASK_METRIC &&
+        f->ask != ASK_LOAD)
+        field_error(&l->r, node_get(n, "outcome"), "write fail: hook, metric or load",
+                    "this request is never denied");
     field_leave(&l->r);
     field_enter(&l->r, "chance");
     if (field_share(&l->r, node_get(n, "chance"), &share))
