@@ -1,6 +1,7 @@
 /* Runs on a history: when they start, and which of the recorded requests the canary gets. */
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "engine/calendar.h"
 #include "engine/pace.h"
@@ -129,6 +130,11 @@ static void list_starts(struct whatif_case *c)
     ms_t needed = (release_ms + spec->analysis.threshold * spec->analysis.interval_ms) / h->step_ms;
     uint32_t gap = 0; /* the next slot without data */
 
+    if (!spec->calendar && c->filled_count == h->count) { /* the usual case, without any search */
+        c->start_count = h->count > needed ? h->count - (uint32_t)needed : 0;
+        memcpy(c->starts, c->filled, c->start_count * sizeof *c->starts);
+        return;
+    }
     for (uint32_t slot = 0; slot < h->count && opens_ms != MS_NEVER; slot++) {
         ms_t at_ms = h->start_ms + slot * h->step_ms;
 
@@ -147,12 +153,15 @@ static void list_starts(struct whatif_case *c)
 static void list_filled(struct whatif_case *c)
 {
     const struct history *h = c->model.history;
+    const uint32_t *requests = history_column(h, HISTORY_REQUESTS), slots = h->count;
+    uint32_t count = 0;
 
-    for (uint32_t slot = 0; slot < h->count; slot++) {
-        c->filled_before[slot] = c->filled_count;
-        if (history_column(h, HISTORY_REQUESTS)[slot] != HISTORY_GAP)
-            c->filled[c->filled_count++] = slot;
+    for (uint32_t slot = 0; slot < slots; slot++) {
+        c->filled_before[slot] = count;
+        if (requests[slot] != HISTORY_GAP)
+            c->filled[count++] = slot;
     }
+    c->filled_count = count;
 }
 
 static bool reads_recorded_means(const struct whatif_case *c)
