@@ -117,6 +117,16 @@ test_the_printed_comment_or_entry_accepts_the_gap() {
     done
 }
 
+test_check_does_not_ask_to_remove_an_entry_that_test_needs() {
+    canary "$latency" '{name: ok, type: confirm-rollout, url: "http://gate.shop/gate/check"}' >c.yaml
+    exits 1 "$coalmine" test c.yaml
+    says 'id: CM317'
+    save_printed_entry
+    exits 0 "$coalmine" test c.yaml
+    exits 0 "$coalmine" check c.yaml
+    does_not_say 'CM015'
+}
+
 test_the_printed_entry_accepts_a_gap_in_a_pipe() {
     canary "$unread" >c.yaml
     exits 1 "$coalmine" test - <c.yaml
