@@ -177,6 +177,15 @@ test_a_suspended_canary_is_tested_as_if_resumed() {
     exits 0 "$coalmine" test c.yaml tests
 }
 
+test_a_skipped_analysis_is_named_as_the_gap() {
+    local metric
+    for metric in '' "$unread"; do
+        canary "$metric" | sed 's/suspend: false/skipAnalysis: true/' >c.yaml
+        exits 1 "$coalmine" test c.yaml
+        says 'not tested, because skipAnalysis promotes every version'
+    done
+}
+
 test_a_what_if_file_is_skipped_beside_a_test() {
     canary "$rate" >c.yaml
     scenario 'metrics: {request-success-rate: 97}' >s.yaml
