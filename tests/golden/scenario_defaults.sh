@@ -55,10 +55,22 @@ test_the_stated_scrape_interval_applies_unless_the_model_has_its_own() {
     scenario 'model: {requests: 100}' 'expect: {phase: Succeeded}'
     exits 0 "$coalmine" test s.yaml
     exits 1 "$coalmine" test s.yaml --scrape-interval 1m
+    does_not_say 'coalmine simulate s.yaml' # which would show a promotion
     echo 'scrapeInterval: 1m' >.coalmine.yaml
     exits 1 "$coalmine" test s.yaml
     scenario "model: {requests: 100, $(printed 'scrape interval')}" 'expect: {phase: Succeeded}'
     exits 0 "$coalmine" test s.yaml
+}
+
+test_diff_replays_a_scenario_at_the_scrape_interval_of_its_option() {
+    canary '{name: request-success-rate, interval: 2m, thresholdRange: {min: 99}}'
+    mv c.yaml before.yaml
+    canary
+    scenario 'model: {requests: 100}' 'expect: {phase: Succeeded}'
+    exits 0 "$coalmine" diff before.yaml c.yaml s.yaml --runs 20
+    says '1 release replayed: 1 unchanged'
+    exits 0 "$coalmine" diff before.yaml c.yaml s.yaml --runs 20 --scrape-interval 1m
+    says '1 release replayed: 1 with a different result'
 }
 
 test_a_scenario_that_needs_the_end_after_two_hours_gets_its_line() {

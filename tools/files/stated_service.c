@@ -37,6 +37,22 @@ bool stated_service_has_exact_windows(const struct args *a)
     return scrape && spelling_length(scrape, &ms) && ms == 0;
 }
 
+static bool parse_scrape(const char *text, ms_t *ms)
+{
+    return spelling_length(text, ms) && *ms >= 1000;
+}
+
+ms_t stated_service_scrape_ms(const struct args *a)
+{
+    struct healthy_service stated = {0};
+    ms_t ms;
+
+    if (parse_scrape(args_get(a, "scrape-interval", "0"), &ms))
+        return ms;
+    stated_service_of_config(a, &stated);
+    return healthy_scrape_ms(&stated);
+}
+
 bool stated_service_read(const struct args *a, struct healthy_service *h)
 {
     const char *rps = args_get(a, "rps", NULL), *scrape = args_get(a, "scrape-interval", NULL);
@@ -48,7 +64,7 @@ bool stated_service_read(const struct args *a, struct healthy_service *h)
         usage_error(a, "--rps takes a number above 0, up to a billion, not '%s'", rps);
         return false;
     }
-    if (scrape && !(spelling_length(scrape, &h->scrape_ms) && h->scrape_ms >= 1000)) {
+    if (scrape && !parse_scrape(scrape, &h->scrape_ms)) {
         usage_error(a, "--scrape-interval takes 0 or a duration of at least 1s, not '%s'", scrape);
         return false;
     }

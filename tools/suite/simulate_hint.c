@@ -69,6 +69,8 @@ void search_offer_simulate(const struct search *x, struct test_case *c)
 
     if (args_has(x->suite->args, "provider"))
         return; /* simulate lacks this option, and would show another release */
+    if (!c->canary && args_has(x->suite->args, "scrape-interval"))
+        return; /* simulate refuses this option for a scenario */
     strbuf_adds(&line, "  timeline: coalmine simulate");
     add_manifests(&line, x);
     if (c->canary)
