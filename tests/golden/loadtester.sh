@@ -81,6 +81,13 @@ expect 'the version that replaces it does not pass' 403 Forbidden /gate/check "$
 expect 'the approved one does' 200 Approved /gate/check "$(at_start v4)"
 expect 'and so does a check without a version' 200 Approved /gate/check "{$asks,\"phase\":\"Waiting\"}"
 expect 'the state tells the version' 200 '{"open":true,"onlyFor":"5d9f","onlyAt":"start","onlyRevision":"v4","comparesRevision":true}' /gate/state "$(at_start v4)"
+promotion='"name":"podinfo","namespace":"test","onlyFor":"77aa","onlyAt":"analysis","onlyRevision":"v4"'
+at_promotion='{"name":"podinfo","namespace":"test","checksum":"77aa","phase":"Progressing","revision":"v4"}'
+expect 'its release has started, and its promotion is approved' 202 '' /gate/open "{$promotion}"
+expect 'that passes' 200 Approved /gate/check "$at_promotion"
+expect 'after a revert, the same version needs a new approval to start' 403 Forbidden /gate/check "$(at_start v4)"
+expect 'that start is approved' 202 '' /gate/open "{$once,\"onlyAt\":\"start\",\"onlyRevision\":\"v4\"}"
+expect 'the promotion of the earlier release does not pass this one' 403 Forbidden /gate/check "$at_promotion"
 expect 'a version without a checksum opens nothing' 400 '' /gate/open '{"name":"podinfo","namespace":"test","onlyRevision":"v4"}'
 expect 'a gate opens for one release' 202 '' /gate/open '{"name":"podinfo","namespace":"test","onlyFor":"5d9f"}'
 expect 'it passes that release' 200 Approved /gate/check "$(of 5d9f)"
