@@ -60,14 +60,34 @@ static bool keep_attributes(int fd, const struct stat *old)
     return fchmod(fd, mode) == 0 || errno == EPERM || errno == ENOTSUP; /* as on FAT */
 }
 
+void file_mark_in_use(int fd)
+{
+    struct flock lock = {.l_type = F_RDLCK, .l_whence = SEEK_SET};
+
+    if (fd >= 0)
+        (void)fcntl(fd, F_SETLK, &lock); /* some file systems have no locks */
+}
+
+/* Check whether another process has a lock on the file: that of file_mark_in_use(), or SQLite's. */
+static bool is_in_use(const char *path)
+{
+    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    const int fd = open(path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC);
+
+    if (fd < 0)
+        return errno == EACCES; /* another user's private file may be in use */
+    return close_after(fd, fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK);
+}
+
 /*
  * Write and sync `text` to a temporary file with the attributes of `old`, which is NULL for a new
  * file. The copy of a private file is private from its first byte.
  */
 static bool write_copy(const char *path, const struct stat *old, const struct strbuf *text)
 {
-    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, old ? 0600 : 0666);
+    const int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, old ? 0600 : 0666);
 
+    file_mark_in_use(fd);
     return close_after(fd, fd >= 0 && write_all(fd, text) && (!old || keep_attributes(fd, old)) &&
                                (fsync(fd) == 0 || errno == EINVAL));
 }
@@ -121,7 +141,8 @@ static void remove_abandoned(const char *folder)
 
     for (int i = 0; i < count; i++) {
         (void)snprintf(path, sizeof path, "%s/%s", folder, entries[i]->d_name);
-        (void)unlink(path);
+        if (!is_in_use(path)) /* its process may run in another container */
+            (void)unlink(path);
         free(entries[i]);
     }
     free(entries);

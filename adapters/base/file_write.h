@@ -17,6 +17,8 @@ bool file_write(const char *path, const struct strbuf *text);
  * the temporary files that killed commands have left in that folder.
  */
 void file_name_temporary(struct strbuf *out, const char *path);
+/* Keep other commands from removing this temporary file while the readable `fd` is open. */
+void file_mark_in_use(int fd);
 
 /* What a file held when it was read. */
 struct file_seen {

@@ -489,9 +489,10 @@ static void put_in_place(struct store *s)
     else
         s->db = NULL;
     int fd = open(s->temporary, O_RDONLY);
+    file_mark_in_use(fd);
     if (fd < 0 || fsync(fd) != 0)
         fail_with_errno(s, errno);
-    if (fd >= 0)
+    if (fd >= 0) /* before the link, because the lock would block writers of the final file */
         close(fd);
     if (s->failed == 0 && link(s->temporary, s->path) != 0) /* a link never replaces a file */
         copy_runs(s);

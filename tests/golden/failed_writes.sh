@@ -58,4 +58,13 @@ test_the_next_write_removes_only_what_killed_commands_have_left() {
     equals "$(files)" "./notes.2147483646.tmp ./other.db ./running.coalmine-$$.tmp"
 }
 
+test_a_temporary_file_in_use_stays_although_its_process_is_unknown() {
+    # A command in another container has a process id that means nothing here.
+    local busy=run.db.coalmine-2147483646.tmp
+    exits 0 sqlite3 "$busy" 'BEGIN EXCLUSIVE' ".shell '$coalmine' simulate '$scenario' --db other.db"
+    equals "$(files)" "./other.db ./$busy"
+    exits 0 "$coalmine" simulate "$scenario" --db third.db
+    equals "$(files)" './other.db ./third.db'
+}
+
 run_cases
