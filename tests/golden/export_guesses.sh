@@ -64,6 +64,14 @@ test_one_bad_row_of_five_minutes_is_no_certain_rollback() {
     is_known Failed 'request-success-rate: {csv: e.csv, lookback: 24h}'
 }
 
+test_the_report_also_says_that_the_verdict_is_not_known() {
+    export_of 2 5 90 4x100
+    scenario Failed "$rate"
+    exits 0 "$coalmine" simulate s.yaml --db run.db
+    exits 0 "$coalmine" report run.db -o run.html
+    grep -q 'not known: a real release may end differently' run.html || fail 'the report is certain'
+}
+
 test_a_fault_that_begins_between_two_rows_is_no_certain_promotion() {
     export_of -3 5 2x100 10x90 # the first bad row is at 7m, after the last check
     is_not_known Succeeded "$rate"
