@@ -57,6 +57,11 @@ bool in_place_was_let_through(struct watched *w, const cJSON *workload)
     return w->is_in_place && (w->in_place.let_through & bit_of(w, workload)) != 0;
 }
 
+bool in_place_was_stable(struct watched *w, const cJSON *workload)
+{
+    return w->is_in_place && (w->in_place.was_stable & bit_of(w, workload)) != 0;
+}
+
 /* The weight in the status, or -1 if no version is being judged. */
 static int64_t weight_of(const struct stage *s, const struct watched *w)
 {
@@ -330,6 +335,7 @@ static void judge_mark(struct stage *s, struct watched *w, const struct owned_se
         set = o->deployment;
     (void)snprintf(f->stable_hash, sizeof f->stable_hash, "%s", o->stable_hash);
     (void)snprintf(f->stable_version, sizeof f->stable_version, "%s", stage_version_of(set));
+    f->was_stable |= bit_of(w, set);
     f->on_trial &= ~bit_of(w, set);
     if (f->unjudged & bit_of(w, set)) {
         w->written.installed = side_revision(s, w, SIDE_PRIMARY);

@@ -59,6 +59,7 @@ struct in_place_facts {
     /* By the index of a version in `checked`: */
     uint64_t let_through; /* the Deployment named it while the guard was gone or bypassed */
     uint64_t on_trial; /* it has got pods, and no promotion since */
+    uint64_t was_stable; /* it is the stable version, or has been */
     uint64_t unjudged; /* it was the template while the Deployment was open */
     bool lapses[LAPSE_COUNT];
     ms_t lapse_ms[LAPSE_COUNT];
@@ -84,6 +85,7 @@ size_t in_place_version_index(struct watched *w, const cJSON *workload);
 /* Is the rejected version back before the operator had to act on another? That is no release. */
 bool in_place_stays_rejected(const struct watched *w);
 bool in_place_was_let_through(struct watched *w, const cJSON *workload);
+bool in_place_was_stable(struct watched *w, const cJSON *workload);
 bool in_place_is_on_trial(struct watched *w, const cJSON *set);
 bool in_place_is_leaving(const struct stage *s, struct watched *w, const struct owned_sets *o,
                          const cJSON *set);

@@ -35,13 +35,26 @@ static const char *reason_in(const cJSON *canary)
     return json_text(condition_find(json_get(canary, "status"), "InSync"), "reason");
 }
 
+static const char *phase_in(const cJSON *canary)
+{
+    return json_text(json_get(canary, "status"), "phase");
+}
+
 /* Do both sides run a version that has failed, as after the aborted retry of a failed promotion? */
 static bool primary_runs_failed(struct stage *s, const struct watched *w, const cJSON *canary)
 {
-    const cJSON *status = json_get(canary, "status");
+    return strcmp(phase_in(canary), "Failed") == 0 && sides_run_alike(s, w) &&
+           w->written.succeeded != 0 && side_revision(s, w, SIDE_PRIMARY) != w->written.succeeded;
+}
 
-    return strcmp(json_text(status, "phase"), "Failed") == 0 && sides_run_alike(s, w) &&
-           !json_equal(json_get(status, "lastAppliedSpec"), json_get(status, "lastPromotedSpec"));
+static void note_success(struct stage *s, struct watched *w, const struct simkube_write *write)
+{
+    const char *phase = phase_in(write->after);
+
+    if (write_is_status(write) && strcmp(write->name, w->name) == 0 &&
+        strcmp(phase, phase_in(write->before)) != 0 &&
+        (strcmp(phase, "Initialized") == 0 || strcmp(phase, "Succeeded") == 0))
+        w->written.succeeded = side_revision(s, w, SIDE_PRIMARY);
 }
 
 /* This reason turns a deploy tool red, so it must not appear even for a moment without a cause. */
@@ -65,6 +78,7 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
 
     if (is_taking_over(now) && write_is_operators(write))
         judge_takeover(s, w, now);
+    note_success(s, w, write);
     judge_diverged(s, w, write);
     if (!has_happened(s, ACTION_SYNC) || is_taking_over(now))
         return;

@@ -54,9 +54,10 @@ bool awaits_successor(const struct stage *s, struct watched *w)
  * In place, no pod starts for a deploy during a promotion. Pods of its version were stable before,
  * and each stays until its successor is ready.
  */
-static bool old_pods_retire(const struct watched *w)
+static bool old_pods_retire(const struct stage *s, struct watched *w)
 {
-    return w->is_in_place && strcmp(w->seen.phase, "Promoting") == 0 &&
+    return strcmp(w->seen.phase, "Promoting") == 0 &&
+           in_place_was_stable(w, stage_workload(s, w->target)) &&
            w->in_place.leaving_pods.now == 0 &&
            (int64_t)w->seen.users.ready[SIDE_PRIMARY] < w->in_place.replicas.now;
 }
@@ -67,7 +68,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct story
     bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0 &&
                !w->in_place.only_leaving_serve && !primary_is_unused(w),
          stands = new && (is_halted(s, w) || refusals_of(s).block_moves || awaits_successor(s, w) ||
-                          old_pods_retire(w)),
+                          old_pods_retire(s, w)),
          refused = refusals_of(s).any;
     /* A worker keeps its share through a push. The new version's checks begin with its own pods. */
     const bool is_replaced = w->seen.users.work && w->seen.updates[SIDE_CANARY];
