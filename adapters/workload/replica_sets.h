@@ -40,6 +40,8 @@ void sets_release(struct replica_sets *s);
 const char *set_hash(const cJSON *set);
 /* Was the ReplicaSet started as a canary, and neither promoted nor stopped since? */
 bool set_is_on_trial(const cJSON *set);
+/* Does the ReplicaSet's status still count ready pods that it was told to stop? */
+bool set_counts_stopped_pods(const cJSON *set);
 /* Has Kubernetes acted on the Deployment as it is now? */
 bool sets_are_observed(const struct replica_sets *s);
 /* Does the Deployment's template differ from the stable version? */
