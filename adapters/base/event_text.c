@@ -324,3 +324,16 @@ bool event_text_is_about_primary(const struct spec *spec, const struct event_tex
 {
     return error_has(r, spec->target_name, "-primary");
 }
+
+/* ---- messages of Kubernetes ---- */
+
+bool event_text_says_quota_is_full(const char *message)
+{
+    return strstr(message, "exceeded quota") != NULL;
+}
+
+bool event_text_says_nodes_are_full(const char *message)
+{
+    return strstr(message, "Insufficient ") || strstr(message, "Too many pods") ||
+           strstr(message, "free ports") || strstr(message, "anti-affinity");
+}

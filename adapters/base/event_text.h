@@ -76,4 +76,11 @@ const char *event_text_after_name(const char *message, const char *name, const c
 bool event_text_awaits_pods(const struct event_text *r);
 bool event_text_is_about_primary(const struct spec *spec, const struct event_text *r);
 
+/* ---- messages of Kubernetes ---- */
+
+/* Does a ReplicaFailure say that a ResourceQuota refuses the pods? */
+bool event_text_says_quota_is_full(const char *message);
+/* Does the scheduler say that other pods have the room or the ports that a pod needs? */
+bool event_text_says_nodes_are_full(const char *message);
+
 #endif

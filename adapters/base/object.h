@@ -9,6 +9,11 @@ static inline const char *object_name(const cJSON *object)
     return json_text(json_get(object, "metadata"), "name");
 }
 
+static inline const char *object_uid(const cJSON *object)
+{
+    return json_text(json_get(object, "metadata"), "uid");
+}
+
 static inline cJSON *object_annotations(const cJSON *object)
 {
     return json_at(object, "metadata", "annotations", NULL);

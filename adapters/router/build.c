@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/second_owner.h"
 #include "adapters/router/found.h"
 #include "adapters/router/keep_unknown.h"
 #include "engine/num.h"
@@ -285,6 +286,18 @@ int set_simple(struct call *c, const struct routing *routing)
     put_spec(c, &route, live, route.make(c, routing->primary, routing->canary), " update error: ");
     json_free(live);
     return 0;
+}
+
+bool call_has_second_owner(const struct call *c, const cJSON *live)
+{
+    return second_owner_find(live, c->spec->target.name, "") ||
+           second_owner_find(live, c->spec->target.name, "-primary");
+}
+
+bool call_outlives_canary(const struct call *c, const cJSON *live)
+{
+    return json_at(c->request->object, "metadata", "deletionTimestamp", NULL) &&
+           second_owner_find(live, c->spec->target.name, "");
 }
 
 int finalize_simple(struct call *c)

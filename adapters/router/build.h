@@ -166,4 +166,9 @@ int router_does_nothing(struct call *c);
 ROUTERS(ROUTER_DECLARED)
 #undef ROUTER_DECLARED
 
+/* Was `live` made for the Canary, and is it kept by the target or the primary? */
+bool call_has_second_owner(const struct call *c, const cJSON *live);
+/* Is the Canary deleted, and `live` a Service or route of its own that stays for the target? */
+bool call_outlives_canary(const struct call *c, const cJSON *live);
+
 #endif

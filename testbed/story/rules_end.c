@@ -46,12 +46,27 @@ static bool may_be_alone(const struct stage *s, const struct watched *w)
     return alone && !w->reverts;
 }
 
+/* The primary has to serve on if the target is rejected, or if its pods cannot get ready. */
+static bool primary_must_stay(const struct stage *s, const struct watched *w)
+{
+    const cJSON *target = stage_workload(s, w->target);
+    const cJSON *status = json_get(target, "status");
+    const bool is_rejected =
+        w->written.rejected != 0 &&
+        w->written.rejected == watch_revision(s, w->target, s->options.config_tracking);
+
+    return is_rejected || json_int(status, "unavailableReplicas", 0) > 0 ||
+           json_int(status, "numberUnavailable", 0) > 0;
+}
+
 static void judge_deleted(struct stage *s, struct watched *w)
 {
     if (stage_canary(s, w->name))
         rule_broken(s, RULE_RESTS, w, "the Canary is not deleted");
     else if (w->is_in_place)
         in_place_rules_deleted(s, w);
+    else if (stage_side(s, w->target, SIDE_PRIMARY) && primary_must_stay(s, w))
+        return;
     else if (stage_side(s, w->target, SIDE_PRIMARY))
         rule_broken(s, RULE_LEFT, w, "%s-primary is left", w->target);
     else if (pods_asked_of(stage_workload(s, w->target)) == 0 && !may_be_alone(s, w) &&

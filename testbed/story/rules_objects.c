@@ -4,8 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/event_text.h"
 #include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
+#include "adapters/base/object_plan.h"
+#include "adapters/base/second_owner.h"
 #include "testbed/story/rules_parts.h"
 
 bool write_is_operators(const struct simkube_write *write)
@@ -240,11 +244,46 @@ static bool labels_own_pod(const struct stage *s, const struct simkube_write *wr
     return false;
 }
 
+/* Copy an object without what changes when it gets or loses a second owner. */
+static cJSON *without_ownership(const cJSON *object)
+{
+    static const char *const members[] = {"ownerReferences", "resourceVersion", "generation",
+                                          "managedFields"};
+    cJSON *copy = build_own(build_copy(object));
+
+    for (size_t i = 0; i < sizeof members / sizeof *members; i++)
+        json_remove(json_get(copy, "metadata"), members[i]);
+    json_remove(object_annotations(copy), DELETION_ANNOTATION);
+    return copy;
+}
+
+/* Does the write change only the second owner or the note of an object that a Canary controls? */
+static bool changes_only_ownership(const struct simkube_write *write)
+{
+    cJSON *before, *after;
+    bool is_same;
+
+    if (!object_has_canary(write->before) ||
+        !json_equal(controller_of(write->before), controller_of(write->after)) ||
+        (json_equal(object_owners(write->before), object_owners(write->after)) &&
+         json_equal(json_get(object_annotations(write->before), DELETION_ANNOTATION),
+                    json_get(object_annotations(write->after), DELETION_ANNOTATION))))
+        return false;
+    before = without_ownership(write->before);
+    after = without_ownership(write->after);
+    is_same = json_equal(before, after);
+    json_free(before);
+    json_free(after);
+    return is_same;
+}
+
 static void judge_write(struct stage *s, const struct simkube_write *write)
 {
     struct watched *w;
 
     assert(s->watched != NULL);
+    if (changes_only_ownership(write))
+        return;
     w = watched_of(s, write);
     if (w == NULL) {
         if (!story_has(s, MORE_CANARIES) && !any_is_gone(s) && !labels_own_pod(s, write))
@@ -268,6 +307,27 @@ static void judge_write(struct stage *s, const struct simkube_write *write)
     rules_of_commands(s, w, write);
 }
 
+static bool enters_phase(const struct simkube_write *write, const char *phase)
+{
+    return strcmp(json_text(json_get(write->after, "status"), "phase"), phase) == 0 &&
+           strcmp(json_text(json_get(write->before, "status"), "phase"), phase) != 0;
+}
+
+/* Remember the version that is rolled back. The Event comes first, the phase at the end. */
+static void note_rejection(struct stage *s, struct watched *w, const struct simkube_write *write)
+{
+    const bool is_canary =
+        strcmp(write->resource, "canaries") == 0 && strcmp(write->name, w->name) == 0;
+    const bool is_announced =
+        strcmp(json_text(json_get(write->after, "involvedObject"), "name"), w->name) == 0 &&
+        event_text_is_rollback(json_text(write->after, "message"));
+
+    if (is_announced || (is_canary && enters_phase(write, "Failed")))
+        w->written.rejected = watch_revision(s, w->target, s->options.config_tracking);
+    else if (is_canary && enters_phase(write, "Succeeded"))
+        w->written.rejected = 0;
+}
+
 /* What anybody's write tells about a Canary. */
 static void note_write(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
@@ -279,6 +339,7 @@ static void note_write(struct stage *s, struct watched *w, const struct simkube_
         release_note_primary(s, w, write->after);
     if (write_is_workload(write) && name_is_joined(write->name, w->target, ""))
         commands_note_target(s, w);
+    note_rejection(s, w, write);
     if (strcmp(write->resource, "canaries") != 0 || strcmp(write->name, w->name) != 0)
         return;
     if (*target && strcmp(target, w->target) != 0)

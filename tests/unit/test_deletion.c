@@ -364,7 +364,7 @@ static void delete_and_make_again(struct opworld *v)
     opworld_delete(v, CANARY);
     task_sleep(v->tasks, 15000);
     opworld_install(v, "istio", OPWORLD_STEPS);
-    task_sleep(v->tasks, 60000);
+    task_sleep(v->tasks, 75000);
     reads_at_rest = v->reads;
     task_sleep(v->tasks, 200000);
     reads_at_rest = v->reads - reads_at_rest;
@@ -692,13 +692,15 @@ END_TEST
 
 static bool was_noted;
 
-/* The restore comes after a second, and the next regular renewal of the Lease after four. */
+/* The primary goes after the target has started, between two regular renewals of the Lease. */
 static void delete_and_read_lease(struct opworld *world)
 {
     const cJSON *lease;
 
     opworld_delete(world, CANARY);
-    task_sleep(world->tasks, 2000);
+    while (is_there(DEPLOYMENT "-primary"))
+        task_sleep(world->tasks, 100);
+    task_sleep(world->tasks, 100);
     lease =
         simkube_get(world->k, "coordination.k8s.io", "leases", "test", "flagger-leader-election");
     was_noted = json_at(lease, "metadata", "annotations", "coalmine.dev/finished", NULL) != NULL;
@@ -711,7 +713,7 @@ START_TEST(the_lease_gets_a_finished_deletion_at_once)
     w.options.lease_ns = "test";
     w.later = delete_and_read_lease;
     w.later_ms = 6000;
-    opworld_run_for(&w, 20000);
+    opworld_run_for(&w, 40000);
     ck_assert(was_noted);
     opworld_release(&w);
 }

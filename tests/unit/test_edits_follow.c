@@ -482,13 +482,14 @@ static void expect_given_back(const struct life *l, const cJSON *teams, cJSON *l
     char *now = values_in(l, l->now, IN_SERVICE);
     const bool is_edited = strcmp(first, now) != 0;
     const cJSON *service = spec_in(left, &RESOURCE_SERVICE);
+    cJSON *selector = build_object("app", build_str("podinfo"), NULL);
+    const bool keeps_rules = (is_edited || !l->has_route) && !l->provider->is_restored;
 
-    expect_equal(l, "the selector that is left", json_get(service, "selector"),
-                 json_get(spec_in(teams, &RESOURCE_SERVICE), "selector"));
+    expect_equal(l, "the selector that is left", json_get(service, "selector"), selector);
     if (l->has_service)
         expect_equal(l, "the ports that are left", json_get(service, "ports"),
                      json_get(spec_in(is_edited ? last : teams, &RESOURCE_SERVICE), "ports"));
-    if (l->has_route && is_edited && !l->provider->is_restored) {
+    if (kind != NULL && keeps_rules) {
         const char *text = shown(spec_in(left, kind));
 
         ck_assert_msg(strstr(text, "\"podinfo\"") && !strstr(text, "podinfo-"), "%s", text);
@@ -498,6 +499,7 @@ static void expect_given_back(const struct life *l, const cJSON *teams, cJSON *l
     } else if (kind != NULL) {
         expect_equal(l, "the route that is left", spec_in(left, kind), spec_in(teams, kind));
     }
+    json_free(selector);
     free(first);
     free(now);
 }

@@ -786,7 +786,7 @@ static int alerts;
 static int count_alert(struct opworld *v, const struct http_request *req, struct http_response *ret)
 {
     (void)v;
-    alerts += strstr(req->body, "which was not promoted") != NULL;
+    alerts += strstr(req->body, "was rejected") != NULL;
     return http_response_fill(ret, 200, NULL, 0, "ok", 2);
 }
 
@@ -809,7 +809,8 @@ START_TEST(deleting_a_canary_with_a_rejected_version_alerts_once)
     opworld_delete_later(&w, CANARY, 5000);
     opworld_run_for(&w, 3 * MINUTE);
     ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
-    ck_assert_int_eq(opworld_events_hold(&w, "which was not promoted"), failed);
+    ck_assert_int_eq(opworld_events_hold(&w, "podinfo-primary keeps serving"), failed);
+    ck_assert_int_eq(get(&RESOURCE_DEPLOYMENT, "podinfo-primary") != NULL, failed);
     ck_assert_int_eq(alerts, failed);
 }
 END_TEST

@@ -1,4 +1,6 @@
 /* A release moves a port, and what served before still serves. */
+#include <stdlib.h>
+
 #include "tests/support/serving_world.h"
 #include "tests/support/suite.h"
 
@@ -166,21 +168,27 @@ START_TEST(the_service_reaches_every_pod_of_the_primary_while_its_port_moves)
 }
 END_TEST
 
+static long rolls_of_primary(void)
+{
+    const cJSON *primary = get(&RESOURCE_DEPLOYMENT, "podinfo-primary");
+
+    return strtol(json_text(json_at(primary, "metadata", "annotations", NULL),
+                            "deployment.kubernetes.io/revision"),
+                  NULL, 10);
+}
+
 START_TEST(a_port_moves_again_without_a_second_roll_of_the_primary)
 {
-    int64_t generation;
+    long rolls;
 
     push_move(&moves[1]);
     run_until("Succeeded");
-    generation = json_int(json_get(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"), "metadata"),
-                          "generation", 0);
+    rolls = rolls_of_primary();
     deploy(3, "{containerPort: 7070}");
     canary("istio", "targetPort: 7070", "");
     run_until("Succeeded");
     expect_ports("80>7070", "80>7070");
-    ck_assert_int_eq(json_int(json_get(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"), "metadata"),
-                              "generation", 0),
-                     generation + 1);
+    ck_assert_int_eq(rolls_of_primary(), rolls + 1);
 }
 END_TEST
 

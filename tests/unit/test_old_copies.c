@@ -177,12 +177,13 @@ START_TEST(a_copy_that_two_canaries_share_stays_until_both_have_left_it)
                       "  analysis: {interval: 10s, threshold: 1, iterations: 1}\n");
     use_configs(&w, "other", 1);
     install();
-    ck_assert_uint_eq(json_count(owners_of("app-1-primary")), 2);
+    ck_assert_uint_eq(json_count(owners_of("app-1-primary")), 4); /* each with its primary */
     release(2);
     release(3);
     release(4);
     ck_assert_str_eq(copies(), "1 3 4 ");
-    ck_assert_uint_eq(json_count(owners_of("app-1-primary")), 1);
+    ck_assert_uint_eq(json_count(owners_of("app-1-primary")), 2);
+    ck_assert_str_eq(json_text(owners_of("app-1-primary")->child->next, "name"), "other-primary");
     ck_assert_str_eq(json_text(owners_of("app-1-primary")->child, "name"), "other");
     for (int i = 5; i <= 7; i++) {
         use_configs(&w, "other", i);

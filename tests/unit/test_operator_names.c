@@ -316,17 +316,18 @@ START_TEST(others_are_left_alone)
 END_TEST
 
 /* As when a Canary gets another name. The next one is a minute from its tick. */
-START_TEST(a_target_serves_until_the_next_canary_has_it)
+START_TEST(the_primary_serves_until_the_next_canary_has_it)
 {
     static const struct opworld_act acts[] = {{60000, make_twin}, {63000, delete_first}, {0, NULL}};
 
     opworld_install(&w, "istio", OPWORLD_STEPS);
     w.acts = acts;
     opworld_run_for(&w, 70000);
-    ck_assert_int_gt(
-        json_int(json_get(simkube_get(w.k, "apps", "deployments", "test", "podinfo"), "status"),
-                 "readyReplicas", 0),
-        0);
+    ck_assert_uint_eq(
+        simkube_ready_pods(
+            w.k, "test",
+            json_at(simkube_get(w.k, "", "services", "test", "podinfo"), "spec", "selector", NULL)),
+        2);
     opworld_run_for(&w, 200000);
     ck_assert_str_eq(opworld_status(&w, "twin", "phase"), "Initialized");
 }
@@ -454,7 +455,7 @@ static const struct test tests[] = {
     TEST_TIMES(a_target_has_one_canary, 2),
     TEST_TIMES(a_service_has_one_canary, 2),
     TEST(others_are_left_alone),
-    TEST(a_target_serves_until_the_next_canary_has_it),
+    TEST(the_primary_serves_until_the_next_canary_has_it),
     TEST(a_suspended_canary_keeps_its_target),
     TEST(a_canary_that_never_ran_keeps_no_target),
     TEST_TIMES(a_canary_that_waits_for_its_target_takes_nothing_back, 2),

@@ -249,12 +249,12 @@ static void watch_virtual_service(struct opworld *world)
     before_next_call(watch_virtual_service);
 }
 
-START_TEST(a_deletion_leads_the_route_only_to_a_service_that_stays)
+START_TEST(a_deletion_leads_the_route_to_the_service)
 {
-    const bool service_stays = _i == 0;
+    const bool has_own_service = _i == 0;
 
     deploy(1, HTTP(80));
-    if (service_stays)
+    if (has_own_service)
         service("podinfo", "app: podinfo", "{name: http, port: 80}");
     canary("istio", "", "revertOnDeletion: true,");
     run_until("Initialized");
@@ -263,8 +263,8 @@ START_TEST(a_deletion_leads_the_route_only_to_a_service_that_stays)
     opworld_delete(&w, CANARY);
     opworld_run_for(&w, 3 * MINUTE);
     ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
-    ck_assert_ptr_null(get(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo"));
-    ck_assert((sightings > 0) == service_stays);
+    ck_assert(spec_has(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"host\":\"podinfo\""));
+    ck_assert(sightings > 0);
 }
 END_TEST
 
@@ -394,7 +394,7 @@ static const struct test tests[] = {
     TEST(no_ingress_of_a_new_controller_lacks_its_authentication),
     TEST_EACH(an_upgrade_deletes_the_operators_idle_ingress, upgrades),
     TEST_TIMES(a_refused_delete_is_tried_again, 2),
-    TEST_TIMES(a_deletion_leads_the_route_only_to_a_service_that_stays, 2),
+    TEST_TIMES(a_deletion_leads_the_route_to_the_service, 2),
     TEST(gloo_has_all_pods_from_the_installation_to_the_deletion),
     TEST(a_merged_route_serves_the_gateway_and_the_mesh),
     TEST(a_newly_named_metrics_port_is_discovered_before_its_release_is_analysed),

@@ -200,6 +200,7 @@ START_TEST(users_do_not_wait_at_a_primary_that_is_gone)
     install();
     strbuf_clear(&course);
     (void)opworld_try(&w, "DELETE", CANARY, "{\"propagationPolicy\":\"Foreground\"}");
+    opworld_delete(&w, "/apis/apps/v1/namespaces/test/deployments/podinfo-primary");
     opworld_run_for(&w, 2 * MINUTE);
     ck_assert_str_eq(strbuf_str(&course), "app");
     end();

@@ -1,19 +1,27 @@
 /* coalmine removable: the question that the chart asks before it is uninstalled. */
 #include <stdio.h>
 
-#include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
 #include "adapters/base/shell_word.h"
 #include "tools/args/offered_commands.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/cluster_reader.h"
 #include "tools/client/held_deployments.h"
+#include "tools/client/kept_primaries.h"
+
+struct canary_search {
+    struct held_search held;
+    cJSON *uids; /* an object with a member for each Canary */
+};
 
 static bool on_canary(void *ctx, cJSON *canary)
 {
     const cJSON *metadata = json_get(canary, "metadata");
-    struct held_search *held = ctx;
+    struct canary_search *search = ctx;
+    struct held_search *held = &search->held;
     const bool is_first = held->targets == NULL;
 
+    build_set(search->uids, object_uid(canary), build_bool(true));
     if (held_note_canary(held, canary)) {
         if (is_first)
             puts("Canaries release in place, and without Coalmine a rejected version would roll "
@@ -27,31 +35,33 @@ static bool on_canary(void *ctx, cJSON *canary)
 }
 
 /*
- * Print the Canaries and Deployments that still depend on Coalmine, and return an exit code. A
+ * Print the Canaries and workloads that still depend on Coalmine, and return an exit code. A
  * Deployment that was only left paused does not stop an uninstall, because it stays paused without
  * Coalmine's admission policies.
  */
 static int ask(struct kube_client *client, const struct args *args)
 {
     const char *ns = args_get(args, "namespace", NULL);
-    struct held_search held = {.ns = ns, .out = stdout, .args = args};
+    struct canary_search search = {{.ns = ns, .out = stdout, .args = args}, build_object(NULL)};
     struct kube_error error;
-    const int rc = kube_list(client, &RESOURCE_CANARY, ns, &(struct kube_list_options){0},
-                             on_canary, &held, NULL, &error);
-    const bool has_canaries = held.targets != NULL;
+    int rc = kube_list(client, &RESOURCE_CANARY, ns, &(struct kube_list_options){0}, on_canary,
+                       &search, NULL, &error);
+    const bool has_canaries = search.held.targets != NULL;
 
-    if (rc != 0 && error.reason != KUBE_NOT_FOUND) { /* without the CRD there is no Canary */
+    if (rc == 0 || error.reason == KUBE_NOT_FOUND) { /* without the CRD there is no Canary */
+        if (!has_canaries)
+            puts("No Canary releases in place.");
+        rc = held_print(&search.held, client, &error);
+    }
+    if (rc == 0)
+        rc = kept_primaries_print(client, ns, search.uids, &error);
+    json_free(search.held.targets);
+    json_free(search.uids);
+    if (rc < 0) {
         fprintf(stderr, "coalmine removable: %s\n", error.message);
-        json_free(held.targets);
         return EXIT_WORLD;
     }
-    if (!has_canaries)
-        puts("No Canary releases in place.");
-    if (held_print(&held, client, &error) != 0) {
-        fprintf(stderr, "coalmine removable: %s\n", error.message);
-        return EXIT_WORLD;
-    }
-    return has_canaries || held.needs_policies ? EXIT_NO : EXIT_YES;
+    return has_canaries || search.held.needs_policies || rc > 0 ? EXIT_NO : EXIT_YES;
 }
 
 static int run(const struct args *args)

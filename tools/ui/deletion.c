@@ -4,18 +4,19 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/second_owner.h"
 #include "adapters/router/router.h"
 
 struct search {
     struct kube_client *kube;
-    const char *apex;
+    const char *apex, *target;
     cJSON *losses;
 };
 
 /*
- * Get an object, and list it as deleted with the Canary if a Canary owns it and it has the apex
- * Service's name. Clients call the objects with that name; the others only lead to one version.
- * Returns 0, -ENOENT or -EIO.
+ * Get an object, and list it as deleted with the Canary if a Canary owns it, the target does not,
+ * and it has the apex Service's name. Clients call the objects with that name; the others only lead
+ * to one version. Returns 0, -ENOENT or -EIO.
  */
 static int get_and_note(void *self, const struct resource *resource, const char *ns,
                         const char *name, cJSON **ret_object, struct strbuf *reterr_text)
@@ -27,7 +28,8 @@ static int get_and_note(void *self, const struct resource *resource, const char 
         strbuf_adds(reterr_text, error.message);
         return error.reason == KUBE_NOT_FOUND ? -ENOENT : -EIO;
     }
-    if (strcmp(name, s->apex) == 0 && object_has_canary(*ret_object))
+    if (strcmp(name, s->apex) == 0 && object_has_canary(*ret_object) &&
+        !second_owner_find(*ret_object, s->target, ""))
         build_append_once(s->losses, build_strf("%s %s", resource->kind, name));
     return 0;
 }
@@ -64,7 +66,7 @@ cJSON *deletion_losses(const struct outlook *o, struct kube_client *kube)
 {
     const struct spec *spec = &o->canary.spec;
     const bool has_router = spec_has_routes(spec) && !spec->weight_by_pods && !spec->in_place;
-    struct search s = {kube, o->canary.objects.apex, build_list(NULL)};
+    struct search s = {kube, o->canary.objects.apex, spec->target_name, build_list(NULL)};
 
     if (spec->is_worker || (read_service(&s, spec->ns) && (!has_router || read_routes(&s, o))))
         return s.losses;

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/second_owner.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/service.h"
 #include "adapters/router/service_protect.h"
@@ -192,7 +193,8 @@ int service_uninstall(struct op_tick *t)
         shared_service_has_others(t->job, name))
         return 0;
     code = kube_get(t->op->o.kube, &RESOURCE_SERVICE, t->job->ns, name, &live, &error);
-    goes = live == NULL || object_has_canary(live) || canary_is_deleted(live);
+    goes = live == NULL || object_has_canary(live) || canary_is_deleted(live) ||
+           second_owner_find(live, t->spec->target_name, "");
     if (is_protected(live))
         code = leave_service(t, live, &goes);
     json_free(live);

@@ -90,6 +90,9 @@ void tell_event_for(struct op_tick *t, const char *reason, enum event_level leve
                     const char *phase, const char *message);
 /* Send an alert of severity warn that comes from the operator instead of the engine. */
 void tell_warning(struct op_tick *t, const char *message);
+/* Send such an alert, and an Event on the workload `target`, because the Canary is gone. */
+void tell_target_warning(struct op_tick *t, const cJSON *target, const char *reason,
+                         const char *message);
 /* Remember what a check measured, for the Events that follow. */
 void tell_measured(struct op_tick *t, const struct ask *ask, const struct answer *answer);
 /*

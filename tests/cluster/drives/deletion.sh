@@ -1,4 +1,5 @@
 #!/usr/bin/env bash
+# The admission plugin of this control plane refuses second owners, as on OpenShift without ownerReferencesEnforced; hand-back.sh has them.
 # revertOnDeletion: after the Canary is gone the target serves as before it came, and everything made for it is collected. Without it
 # the target serves again, too, once the Canary is gone.
 . "$(dirname "$0")/../drive.sh"

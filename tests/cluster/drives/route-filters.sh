@@ -97,7 +97,8 @@ ok "the login stays through a promotion without the annotation, and through a ro
 
 kn delete canary beside own --timeout=180s >/dev/null || fail "the Canaries were not deleted"
 await 30 "own has its route back" protected own
-await 60 "the route of beside goes with its Canary" is 404 code beside
+await 60 "the route of beside leads to its Service" is beside get httproute beside '{.spec.rules[*].backendRefs[*].name}'
+await 30 "that route keeps its login" protected beside
 for name in beside own; do
     ! grep -qx 200 "$dir/$name.strangers" || fail "strangers at $name got $(sort "$dir/$name.strangers" | uniq -c | tr -s ' \n' ' ')"
 done

@@ -16,10 +16,12 @@ In your own chart, set $name to the name of the Service and the Canary, such as:
 {{- $canary = lookup "flagger.app/v1beta1" "Canary" .Release.Namespace $name }}
 {{- end }}
 {{- $initialized := ne (dig "status" "phase" "Initializing" $canary) "Initializing" }}
+{{- /* A Service with a second owner outlives its Canary. */}}
+{{- $stays := or $enabled (gt (len (default list $service.ownerReferences)) 1) }}
 {{- if and $enabled (dig "metadata" "deletionTimestamp" "" $canary) }}
 {{- fail "keep canary.enabled false until the old Canary is gone" }}
-{{- else if and $canary $service.ownerReferences (not (and $enabled $handedOver)) }}
-{{- fail "the Canary owns the Service and the route; keep both values true, or remove the ownerReferences of both before you set canary.enabled to false" }}
+{{- else if and $canary $service.ownerReferences (not (and $stays $handedOver)) }}
+{{- fail "the Canary owns the Service and the route; keep canary.handedOver true until it is gone, and if it is their only owner, remove the ownerReferences of both before you set canary.enabled to false" }}
 {{- else if and $handedOver $fromChart (not (and $initialized $kept)) }}
 {{- fail "keep canary.handedOver false until a Canary is Initialized and the Service has helm.sh/resource-policy: keep" }}
 {{- else if and $initialized (not $enabled) (not $handedOver) }}
