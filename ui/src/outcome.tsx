@@ -23,6 +23,8 @@ export interface Run {
   endMs: number;
   canaries: { name: string; phase: string; settledMs: number | null; failedCheckCount: number }[];
   rows: RunRow[];
+  notKnown?: string;
+  warnings?: string[];
 }
 interface Chance {
   errors: number;
@@ -112,6 +114,18 @@ export function Verdict({ run, why, odds, pods }: Pick<Answer, "run" | "why" | "
   ) : (
     <p class="verdict">
       <Icon shape="wait" /> {end.phase} after {duration(run.endMs)}: it does not end by itself
+    </p>
+  );
+}
+
+/** Stands for the verdict of a scenario that `simulate` marks with "?". */
+export function NotKnown({ run }: { run: Run }) {
+  return (
+    <p class="verdict">
+      <Icon shape="wait" /> Not known: {run.notKnown}
+      {run.warnings?.map((warning) => (
+        <small>{warning}</small>
+      ))}
     </p>
   );
 }

@@ -124,6 +124,22 @@ test("a scenario is the same after a reload, and no other release is copied in i
   await page.getByText("To share this release, send its scenario file.").waitFor();
 });
 
+test("a scenario gets no verdict from a guess about its export", async (t) => {
+  const metrics = "[{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]";
+  const folder = folderOf(t, {
+    "coarse.csv": "time,value\n0,90\n300,100\n600,100\n900,100\n",
+    "replay.yaml": `canary: {provider: istio, analysis: {interval: 1m, threshold: 3, stepWeight: 10, metrics: ${metrics}}}
+metrics: {request-success-rate: {csv: coarse.csv}}
+`,
+  });
+  assert.match((await folder.verb("simulate", "replay.yaml")).said, /\? not known/);
+  const page = await visit(folder.serve("replay.yaml"));
+  await page.getByRole("link", { name: "Simulate", exact: true }).click();
+  await page.locator(".verdict").getByText("the rows are too far apart").waitFor();
+  await redrawn(page);
+  assert.match(await page.locator(".verdict").innerText(), /^\s*Not known: /);
+});
+
 test("a reload reads a changed file again, and keeps the sliders", async (t) => {
   const folder = folderOf(t, { "cart.yaml": cart() });
   const page = await visit(folder.serve("cart.yaml"));
