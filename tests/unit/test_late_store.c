@@ -43,6 +43,8 @@ static struct store {
     int time_status; /* of its answer to vector(time()); 0 = 200 */
     bool breaks;     /* the version fails 30% of its requests at its last step */
     bool is_silent;  /* the version has no series */
+    /* Wall times between which an earlier version failed every request; 0 = none did. */
+    int64_t errors_from_ms, errors_to_ms;
 } store;
 static struct plan plan;
 static struct http_client web;
@@ -82,6 +84,13 @@ static bool shows(int64_t step_ms)
     return step_ms > 0 && wall_ms() - store.delay_ms - store.late_ms >= step_ms + SCRAPE_MS;
 }
 
+/* The metric's window is one minute long. */
+static bool shows_old_errors(void)
+{
+    return shows(store.errors_from_ms) &&
+           wall_ms() - store.delay_ms - MINUTE_MS < store.errors_to_ms;
+}
+
 static int respond(struct http_response *ret, int code, const double *value)
 {
     struct strbuf body = STRBUF_INIT;
@@ -112,6 +121,8 @@ static int late_store(void *self, const struct http_request *req, struct http_re
         strstr(req->url, "-primary") || !has_phase("podinfo", "Progressing"))
         return web.perform(self, req, ret);
     note_steps();
+    if (shows_old_errors())
+        return respond(ret, 200, &(double){0});
     if (store.is_silent || !shows(first_ms - store.late_ms))
         return respond(ret, 200, NULL);
     return respond(ret, 200, &(double){store.breaks && shows(last_ms) ? 70 : 100});
@@ -268,6 +279,37 @@ START_TEST(the_age_of_samples_is_that_of_the_last_counter)
 }
 END_TEST
 
+/* ---- the version before ---- */
+
+static void deploy_bad_version_and_fix(void)
+{
+    user_waits(3 * MINUTE_MS);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    while (json_int(status(), "canaryWeight", 0) == 0)
+        user_waits(SECOND_MS);
+    store.errors_from_ms = wall_ms();
+    store.errors_to_ms = INT64_MAX;
+    while (!has_phase("podinfo", "Failed"))
+        user_waits(SECOND_MS);
+    store.errors_to_ms = wall_ms();
+    first_ms = last_ms = 0;
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    user_waits(10 * MINUTE_MS);
+}
+
+START_TEST(a_fix_waits_until_the_store_shows_no_old_errors)
+{
+    const int64_t delay_s = _i * 30;
+
+    prepare(by_weight, (struct store){.delay_ms = delay_s * SECOND_MS});
+    opworld_patch(&w, USER_CANARY, "{\"spec\":{\"analysis\":{\"interval\":\"10s\"}}}");
+    user_acts(&w, deploy_bad_version_and_fix);
+    expect_phase("Succeeded");
+    /* Its first step comes within an interval of the time when the window is clear. */
+    ck_assert_int_le((first_ms - store.errors_to_ms) / SECOND_MS, 60 + delay_s + 10);
+}
+END_TEST
+
 /* ---- stores that do not tell ---- */
 
 START_TEST(a_store_that_refuses_the_question_holds_nothing)
@@ -410,6 +452,7 @@ static const struct test tests[] = {
     TEST_TIMES(late_samples_hold_the_promotion_too, 2),
     TEST(late_samples_add_two_minutes_at_most),
     TEST_EACH(the_age_of_samples_is_that_of_the_last_counter, counters),
+    TEST_TIMES(a_fix_waits_until_the_store_shows_no_old_errors, 3),
     TEST_TIMES(a_store_that_refuses_the_question_holds_nothing, 2),
     TEST_TIMES(a_busy_store_is_assumed_to_be_30_seconds_behind, 2),
     TEST_TIMES(without_the_deviation_the_store_is_not_asked_and_the_version_is_promoted, 2),

@@ -62,6 +62,8 @@ void late_store_await(struct op_tick *t, const struct measure *m, const char *qu
     if (step_ms == 0 || age_ms < 0 || harmless_ms >= STORE_DELAY_MAX_MS)
         return;
     delay = store_delay_ask(m->provider, &t->web, clock);
+    if (delay.is_measured && m->ask->index < JUDGED_METRICS_MAX)
+        t->job->ask->store_delay_ms[m->ask->index] = delay.ms;
     if (answer->measured_to_ms != 0) {
         answer->measured_from_ms -= delay.ms;
         answer->measured_to_ms -= delay.ms;
@@ -73,4 +75,13 @@ void late_store_await(struct op_tick *t, const struct measure *m, const char *qu
         return;
     answer->is_pending = true;
     explain_wait(t, delay, answer);
+}
+
+ms_t late_store_known_delay_ms(const struct op_tick *t)
+{
+    ms_t longest_ms = 0;
+
+    for (uint32_t i = 0; i < t->spec->analysis.metric_count && i < JUDGED_METRICS_MAX; i++)
+        longest_ms = most(longest_ms, t->job->ask->store_delay_ms[i]);
+    return longest_ms;
 }
