@@ -109,6 +109,44 @@ test_the_action_says_why_it_skips_diff() {
     cd shallow
     exits 0 action
     says 'fetch-depth: 2'
+    mv .git ../shallow.git
+    exits 0 action GIT_CEILING_DIRECTORIES="${PWD%/*}"
+    says 'the workspace is no Git repository'
+}
+
+test_the_action_says_that_it_compares_no_rollouts() {
+    pull_request 's/app:1/app:2/'
+    exits 0 action INPUT_ARGO=true
+    says 'diff compares no Argo Rollouts'
+}
+
+test_the_action_compares_a_deep_glob_and_a_linked_folder() {
+    local path
+    ln -s deploy link
+    pull_request "$looser"
+    for path in 'deploy/**/*.yaml' 'prod/*/cart/*.yaml' link/ ./deploy; do
+        exits 1 action INPUT_CHECK="$path" INPUT_TEST=
+        says "add the label $label"
+    done
+}
+
+# Without credentials, a partial clone cannot fetch the files that it lacks.
+test_the_action_needs_only_the_files_of_a_sparse_checkout() {
+    pull_request "$looser"
+    echo notes >prod/notes.txt
+    push
+    cart 's/cart/till/' >deploy/till.yaml
+    push
+    git config uploadpack.allowFilter true
+    git clone -q --depth 4 --filter=blob:none --sparse "file://$PWD" sparse
+    cd sparse
+    git sparse-checkout set deploy
+    git remote set-url origin "$work/missing"
+    exits 0 action
+    says 'is new'
+    git checkout -q HEAD~2
+    exits 0 action
+    says 'diff is skipped, because Git cannot read the files of the base branch'
 }
 
 test_the_action_compares_all_paths_together() {
