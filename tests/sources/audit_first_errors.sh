@@ -271,10 +271,20 @@ test_an_older_history_gives_no_figure_that_depends_on_first_errors() {
         says '% to '
         says 'which this older history does not record; --prometheus with --refresh'
     done
-    exits 3 "$coalmine" tune app.yaml canary.yaml --history history.db --runs 200
-    says --refresh
-    exits 0 "$coalmine" sweep app.yaml canary.yaml --history history.db --runs 200
-    says --refresh
+    sed 's/threshold: 2/threshold: 3/' canary.yaml >edited.yaml
+    for command in {tune,sweep,mutate}' app.yaml canary.yaml' 'diff canary.yaml edited.yaml'; do
+        # shellcheck disable=SC2086 # the command and its files
+        exits 3 "$coalmine" $command --history history.db --runs 200
+        says 'the figures of hourly-zero/web depend on the first errors'
+        says --refresh
+        does_not_say %
+    done
+    # Half of the requests fail either way. With the looser bound, the usual errors stop no release.
+    exits 0 "$coalmine" sweep app.yaml canary.yaml --history history.db --runs 200 --error-rate 0.5
+    sed -i 's/min: 99/min: 80/' edited.yaml
+    local loose=("$coalmine" sweep app.yaml edited.yaml --history history.db --runs 200 --error-rate 0)
+    exits 0 "${loose[@]}"
+    exits 3 "${loose[@]}" --set 'analysis.metrics[0].thresholdRange.min=80,99'
     audit "${fetch[@]}" --refresh
     has ".falseRollbacks.p == $p and .uncertain == null"
 }
@@ -286,6 +296,8 @@ test_an_older_history_gives_no_verdict_that_depends_on_first_errors() {
     forget_first_errors
     exits 3 "${command[@]}"
     says '1 Canary needs a newer history.'
+    exits 3 "$coalmine" sweep app.yaml canary.yaml --history history.db --runs 200 --error-rate 0
+    says --refresh
     exits 3 "${command[@]}" -o json
     jq -e '.uncertain == 1 and (.canaries[0] | .fine == null and .advice == null and .history.requests > 0)' "$out"
 }

@@ -5,6 +5,7 @@
 
 #include "adapters/base/terminal.h"
 #include "tools/args/release_args.h"
+#include "tools/audit/base/lost_errors.h"
 #include "tools/check/blind.h"
 #include "tools/cli/verbs.h"
 #include "tools/whatif/args.h"
@@ -224,6 +225,9 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
         return EXIT_USAGE;
     usual_note_ignored_errors(s, m->args);
     whatif_tell_metrics(s, m->args);
+    rc = lost_errors_check_faults(s, "mutate");
+    if (rc != 0)
+        return rc;
     if (m->json) {
         strbuf_adds(&m->out, "\"canary\":");
         strbuf_add_json(&m->out, name, strlen(name));

@@ -28,6 +28,14 @@ double lost_errors_at_most(uint64_t failed, double deploys);
  * lack, and return the figures that differ. None do unless s->unknown_first_errors is set.
  */
 struct lost_errors lost_errors_try(const struct whatif_setup *s, const struct budget *budget);
+/*
+ * Check that the lost errors move no figure of releases with these `count` error rates, under any
+ * setting of the grid. Returns 0, or EXIT_INPUT after printing the error.
+ */
+int lost_errors_check(const struct whatif_setup *s, const char *verb, const double *errors,
+                      size_t count);
+/* As lost_errors_check(), for a healthy release and the error rates of the faults of `mutate`. */
+int lost_errors_check_faults(const struct whatif_setup *s, const char *verb);
 
 static inline bool lost_errors_matter(const struct lost_errors *l)
 {

@@ -25,10 +25,8 @@ void past_note_first_errors(struct whatif_setup *s, const struct primary_series 
         (series->counts_first_samples || (is_incident && whatif_has_new_series(&s->plan)));
     struct whatif_note *note;
 
-    if (counted->is_missing && needs_samples && series->counts_first_samples)
-        s->unknown_first_errors = FIRST_ERRORS_MAY_BE_MISSING;
-    else if (counted->is_missing && whatif_has_new_series(&s->plan))
-        s->unknown_first_errors = FIRST_ERRORS_MAY_BE_SEEN;
+    if (counted->is_missing)
+        whatif_doubt_first_errors(s);
     if (counted->refusal) {
         note =
             whatif_note(&s->plan.notes, s->arena,
