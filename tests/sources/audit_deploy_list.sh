@@ -41,6 +41,8 @@ version() {
             }
         }'
 }
+cut_names() { sed -E 's/(pod="[^"]{58})[^"]*([^"]{5}")/\1\2/'; } # as Kubernetes does
+long=payments-reconciliation-for-european-merchants-and-banks
 hash() { printf '7d9f8%04d' "$1" | tr 0-9 456789bcdf; } # NUMBER
 last=$((end + 30))
 {
@@ -80,6 +82,12 @@ last=$((end + 30))
     for number in {1..36}; do
         timed=0 version busy "$number" $((80 * number - 80)) $((number < 36 ? 80 * number + 1 : last))
     done
+    # Kubernetes leaves these pods two characters of their hash, and the primary's pods none.
+    { version "${long:0:55}" 1 0 1501 && version "${long:0:55}" 2 1500 $last 0.3; } | cut_names
+    { version "${long:0:49}" 1 0 603 && version "${long:0:49}" 2 1000 1006 && version "${long:0:49}-primary" 3 600 $last; } | cut_names
+    # The pods of a DaemonSet and of a CronJob begin with the target's name.
+    version near 1 0 1501 && version near 2 1500 1540 0.3 && version near 1 1539 $last
+    version near 3 1520 $last | sed "s/$(hash 3)/cache/" && version near 4 900 905 | sed "s/$(hash 4)/29001234/"
     version gateway 1 0 $last | sed -n 's/^http_requests_total{namespace="shop",pod="[^"]*",status/istio_requests_total{reporter="destination",destination_workload_namespace="shop",destination_workload="gateway-primary",response_code/p'
     echo '# EOF'
 } >"$work/history"
@@ -278,6 +286,45 @@ test_series_without_pods_cannot_show_deploys() {
     has '.list == null and .whyNotCode == "noPods"'
     says 'cannot see deploys'
     does_not_say 'You reverted'
+}
+
+test_pod_names_without_their_hash_cannot_show_deploys() {
+    for name in "${long:0:49}" "${long:0:55}"; do
+        rm -f ./*.yaml
+        canary "$name"
+        audit "${fetch[@]}"
+        has '.list == null and .whyNotCode == "noPods"'
+        says 'cannot see deploys, because the series name no pods with the hash'
+    done
+    exits 0 "$coalmine" audit ./*.yaml --runs 100 --prometheus "http://$address" --incident "$(at 1500)"
+    says 'Yes, if a release caused this'
+}
+
+test_a_neighbours_pods_are_no_deploy() {
+    local selector='http_requests_total{namespace="{{ namespace }}",pod=~"{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)"'
+    canary near "${errors/request-success-rate/success, templateRef: {name: success\}}"
+    sed -i /annotations/d near.yaml
+    cat >template.yaml <<END
+{apiVersion: flagger.app/v1beta1, kind: MetricTemplate, metadata: {name: success, namespace: shop}, spec: {provider: {type: prometheus, address: "http://$address"},
+  query: '100 * sum(rate($selector,status!~"5.."}[2m])) / sum(rate($selector}[2m]))'}}
+END
+    audit "${fetch[@]}"
+    lists near 2:true:true
+}
+
+test_the_guide_shows_the_list_of_web() {
+    rows() { sed -nE '/^(You reverted|Deploys of|  deployed)/p; s/^  [0-9-]{10} [0-9:]{5}  [0-9a-z]{9}//p' "$@"; } # without times and hashes
+    canary web
+    audit "${fetch[@]}"
+    diff <(rows "$root/docs/whatif/audit.md") <(rows text)
+}
+
+test_audit_lists_the_deploys_that_tune_has_fetched() {
+    canary quick
+    "$coalmine" tune quick.yaml --runs 100 "${fetch[@]}" >/dev/null || [ $? = 1 ]
+    audit "${fetch[@]}"
+    grep -q '0 fetched, 1 already there' "$err"
+    lists quick 2:true:true
 }
 
 test_many_canaries_get_one_sentence_and_short_lists() {
