@@ -19,7 +19,10 @@ start_operator() { # OPTION...
 launcher=()
 stop_operator() { kill "$operator" && wait "$operator"; }
 is_installed() { curl -s "$(cat url)/apis/flagger.app/v1beta1/namespaces/default/canaries/web" | jq -e '.status.phase == "Initialized"'; }
-page() { curl -s -H 'Coalmine-Key: with-the-page' "http://127.0.0.1:$(sed -n 's/^the page for people is on port //p' log)/api/v1/$1"; }
+page() { # PATH [BODY]
+    curl -s -H 'Coalmine-Key: with-the-page' ${2:+-H 'Content-Type: application/json' -d "$2"} \
+        "http://127.0.0.1:$(sed -n 's/^the page for people is on port //p' log)/api/v1/$1"
+}
 
 application() {
     cat <<Y
@@ -66,6 +69,9 @@ Y
     says 'privateKey: (hidden)'
     jq -r .yaml "$out" >shown.yaml
     "$coalmine" explain shown.yaml >/dev/null
+    # A patch replaces the whole list of webhooks, so it would write the withheld values back.
+    exits 0 page play "$(jq '{base: .yaml, yaml: (.yaml | sub("name: smoke"; "name: first"))}' "$out")"
+    says 'there is no patch'
     exits 0 page rollouts
     does_not_say made-up
 }

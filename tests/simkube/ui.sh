@@ -179,7 +179,8 @@ patch_of() { # USER FROM TO: the patch for this edit of the YAML that the user s
     as "$1" play "$(as "$1" rollouts/shop/web | jq --arg from "$2" --arg to "$3" '{base: .yaml, yaml: (.yaml | sub($from; $to))}')" |
         jq '.patch // (.why | split(",")[0])'
 }
-is 'no patch writes a shortened URL back' '"there is no patch"' "$(patch_of bob 'name: finish' 'name: sign-off')"
+is 'with a login, a patch has the whole URLs' true \
+    "$(patch_of bob 'name: finish' 'name: sign-off' | jq 'contains("sign-off") and contains("url: http://gates.example.com/release")')"
 is 'other edits get a patch' '"spec:\n  analysis:\n    threshold: 3\n"' "$(patch_of bob 'threshold: 2' 'threshold: 3')"
 create namespaces/shop/roles '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": {"name": "gates"},
     "rules": [{"apiGroups": ["flagger.app"], "resources": ["canaries"], "verbs": ["list"]}, {"apiGroups": [""], "resources": ["services/proxy"], "verbs": ["create"]}]}'
