@@ -54,6 +54,10 @@ test_checks_without_traffic_have_not_failed() {
     exits 0 "$coalmine" simulate tests/s.yaml --profile flagger-1.44
     says '3 checks, 3 failed;'
 }
+test_checks_without_their_denied_load_test_have_not_failed() {
+    exits 0 "$coalmine" simulate "$root/scenarios/denials/load-test.yaml"
+    says '60 checks, 0 failed, 58 waited for traffic;'
+}
 test_an_invalid_canary_is_counted_as_invalid() {
     scenario
     sed -i 's/threshold: 3/threshold: many/' deploy/web.yaml
