@@ -27,6 +27,12 @@ void count_warm_up(struct tick *t)
     memory(t)->warm_up = (uint16_t)(memory(t)->warm_up > checks ? checks : memory(t)->warm_up - 1);
 }
 
+void keep_warm_up(struct tick *t)
+{
+    if (memory(t)->warm_up > 0)
+        begin_warm_up(t, true);
+}
+
 void wait_for_warm_up(struct tick *t)
 {
     if (t->s->in_place && t->r->canary_short)

@@ -19,7 +19,7 @@ bool worker_awaits_first_step(const struct tick *t)
 static bool waits_with_pods(unsigned wait)
 {
     return wait == FOR_GATE || wait == FOR_GROUP || wait == FOR_TURN || wait == FOR_ROUTES ||
-           wait == FOR_MISSING_PODS;
+           wait == FOR_MISSING_PODS || wait == FOR_PERMISSION;
 }
 
 void note_waiting_worker(struct tick *t)

@@ -71,6 +71,8 @@ unsigned asked_count_hooks(const struct story_asked *a, const char *type);
 bool asked_has_hook(const struct story_asked *a, const char *type);
 /* What the newest answer of the gates of this type is: open or not. */
 bool has_gate(const struct stage *s, const struct story_asked *a, const char *type, bool open);
+/* Do the operator's settings forbid one of the webhooks now? */
+bool has_denied_hook(const struct stage *s, const struct story_asked *a);
 /* May a webhook fail a check, or roll the release back? */
 bool hooks_may_fail(const struct stage *s, const struct story_asked *a);
 /* For how long the webhooks take together. */

@@ -43,7 +43,7 @@ static bool waits_for_somebody(const struct stage *s, const struct watched *w,
     return is_halted(s, w) || w->cannot_run || refusals_of(s).go_on ||
            (is_at_manual_step(s, w, a) && !w->progress.approved) ||
            (w->progress.aborted && is_in(&w->seen, "Failed")) || fleet_lacks_partner(s, w) ||
-           has_gate(s, a, "confirm-rollout", false) ||
+           has_denied_hook(s, a) || has_gate(s, a, "confirm-rollout", false) ||
            has_gate(s, a, "confirm-traffic-increase", false) ||
            has_gate(s, a, "confirm-promotion", false);
 }

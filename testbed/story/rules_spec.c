@@ -152,6 +152,18 @@ bool has_gate(const struct stage *s, const struct story_asked *a, const char *ty
     return false;
 }
 
+bool has_denied_hook(const struct stage *s, const struct story_asked *a)
+{
+    const cJSON *hook;
+
+    cJSON_ArrayForEach(hook, a->webhooks)
+    {
+        if (answers_hook(s, json_text(hook, "name")).is_denied)
+            return true;
+    }
+    return false;
+}
+
 bool hooks_may_fail(const struct stage *s, const struct story_asked *a)
 {
     return has_gate(s, a, "pre-rollout", false) || has_gate(s, a, "rollout", false) ||
