@@ -141,7 +141,7 @@ static const char *api_burst(int n)
 static int send_events(int count, const char *message, int pause_ms)
 {
     static const struct event_object canary = {
-        "v1", "Canary", "a", "web", "u", "1", NULL, NULL, false};
+        "v1", "Canary", "a", "web", "u", "1", NULL, NULL, NULL, false};
     static struct script_step steps[30];
     struct kube_client *client;
     struct events *events;
