@@ -225,7 +225,7 @@ END_TEST
 /* ---- Events ---- */
 
 static const struct event_object podinfo = {
-    "flagger.app/v1beta1", "Canary", "test", "podinfo", "u-1", "42", NULL, NULL, false};
+    "flagger.app/v1beta1", "Canary", "test", "podinfo", "u-1", "42", NULL, NULL, NULL, false};
 
 static size_t count_in_log(const char *what)
 {
