@@ -139,13 +139,14 @@ END_TEST
 
 /* The options get the port of the template's server, which stands for a sidecar. */
 static const struct {
-    const char *option, *refusal;
+    const char *before, *after, *refusal;
 } sidecars[] = {
-    {"--cluster-name ", "add --allow-loopback="},
-    {"--allow-loopback 1 --cluster-name ", "add --allow-loopback="},
-    {"--allow-loopback 1,", NULL},
-    {"--metrics-server http://127.0.0.1:", NULL},
-    {"--profile flagger-1.44 --cluster-name ", NULL},
+    {"--cluster-name ", "", "add --allow-loopback="},
+    {"--allow-loopback 1 --cluster-name ", "", "add --allow-loopback="},
+    {"--allow-loopback 1,", "", NULL},
+    {"--allow-loopback ", " --allow-loopback 1", NULL},
+    {"--metrics-server http://127.0.0.1:", "", NULL},
+    {"--profile flagger-1.44 --cluster-name ", "", NULL},
 };
 
 START_TEST(in_a_pod_loopback_is_allowed_by_port)
@@ -156,7 +157,8 @@ START_TEST(in_a_pod_loopback_is_allowed_by_port)
     ck_assert_int_eq(server_start_thread(&listen, &sidecar), 0);
     start_cluster(TEXT("http://127.0.0.1:%u", server_port(sidecar)), "");
     live.environment = "KUBERNETES_SERVICE_HOST=127.0.0.1"; /* its kubeconfig still counts */
-    live_start_operator(TEXT("%s%u", sidecars[_i].option, server_port(sidecar)));
+    live_start_operator(
+        TEXT("%s%u%s", sidecars[_i].before, server_port(sidecar), sidecars[_i].after));
     expect_refusal(sidecars[_i].refusal);
     server_stop(sidecar);
 }

@@ -42,10 +42,20 @@ static uint16_t loopback_port_of(const char *text, struct arena *arena)
     return strcmp(url.scheme, "https") == 0 ? 443 : 80;
 }
 
+/* Each denial names one port, so people add the option once for each. */
+static const char *join_given_ports(const struct args *args, struct arena *arena)
+{
+    const char *all = "", *list;
+
+    for (size_t i = 0; (list = args_nth(args, "allow-loopback", i)) != NULL; i++)
+        all = or_abort(arena_printf(arena, "%s%s%s", all, *all && *list ? "," : "", list));
+    return all;
+}
+
 const uint16_t *loopback_ports_read(const struct args *args, const char *const *urls,
                                     size_t url_count, struct arena *arena)
 {
-    const char *given = args_get(args, "allow-loopback", "");
+    const char *given = join_given_ports(args, arena);
     uint16_t *ports = or_abort(arena_alloc(arena, (strlen(given) + url_count + 1) * sizeof *ports));
     size_t count = 0;
 
