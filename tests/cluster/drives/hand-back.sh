@@ -118,6 +118,26 @@ target_serves rejected "the deploy after a rejected version, with a new operator
 want "the Events on the Deployment" 1 kn get events --field-selector involvedObject.kind=Deployment,reason=NotPromoted -o 'jsonpath={.items[*].count}'
 "$build/coalmine" removable -n "$ns" >"$dir/removable.out" || fail "removable: $(cat "$dir/removable.out")"
 
+# ---- Full nodes. Each pod needs a seat, and after the installation only one of the target's pods gets one.
+seats() { # COUNT for each of the two applications
+    local seats="{\"test/crowded\": \"$1\", \"test/broken\": \"$1\"}"
+    k patch node node-1 --subresource status --type merge -p "{\"status\": {\"capacity\": $seats, \"allocatable\": $seats}}" >/dev/null || fail "no seats"
+}
+seats 4
+for name in crowded broken; do application "$name" | sed "s|envFrom:|resources: {limits: {test/$name: 1}}, &|"; done | apply
+for name in crowded broken; do phase_of 300 "$name" Initialized; done
+seats 3
+kn patch canary crowded broken --type merge -p '{"spec": {"progressDeadlineSeconds": 20, "suspend": true}}' >/dev/null
+kn patch deployment broken -p '{"spec": {"template": {"metadata": {"labels": {"test/ready": "never"}}}}}' >/dev/null
+kn delete canary crowded broken >/dev/null
+await 180 "the primary makes room" is 2 get deployment crowded '{.status.readyReplicas}'
+want "what crowded selects" crowded selects crowded
+await 60 "the Event about the broken target" is broken kn get events --field-selector reason=NotReady,involvedObject.name=broken -o 'jsonpath={.items[*].involvedObject.name}'
+want "what broken selects" broken-primary selects broken
+want "the pods of broken-primary" 2 get deployment broken-primary '{.status.readyReplicas}'
+ok "on full nodes, the primary makes room only for a target whose other pods are ready"
+kn delete deployment broken --cascade=foreground >/dev/null
+
 # ---- Back to Flagger. Two Deployments stand for the operators, so only Kubernetes acts on the deletion.
 stop "$operator"
 for name in flagger coalmine; do deployment "$name-operator" app:1; done | apply
