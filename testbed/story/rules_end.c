@@ -53,7 +53,8 @@ static bool primary_must_stay(const struct stage *s, const struct watched *w)
     const cJSON *status = json_get(target, "status");
     const bool is_rejected =
         w->written.rejected != 0 &&
-        w->written.rejected == watch_revision(s, w->target, s->options.config_tracking);
+        (w->written.rejected == watch_revision(s, w->target, s->options.config_tracking) ||
+         w->written.rejected_image == watch_revision_of(stage_version(s, w->target)));
 
     return is_rejected || json_int(status, "unavailableReplicas", 0) > 0 ||
            json_int(status, "numberUnavailable", 0) > 0;

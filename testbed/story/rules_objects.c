@@ -322,10 +322,16 @@ static void note_rejection(struct stage *s, struct watched *w, const struct simk
         strcmp(json_text(json_get(write->after, "involvedObject"), "name"), w->name) == 0 &&
         event_text_is_rollback(json_text(write->after, "message"));
 
-    if (is_announced || (is_canary && enters_phase(write, "Failed")))
+    if (is_announced || (is_canary && enters_phase(write, "Failed"))) {
+        const char *image = stage_version(s, w->target);
+        const cJSON *primary = stage_side(s, w->target, SIDE_PRIMARY);
+
         w->written.rejected = watch_revision(s, w->target, s->options.config_tracking);
-    else if (is_canary && enters_phase(write, "Succeeded"))
-        w->written.rejected = 0;
+        w->written.rejected_image =
+            strcmp(image, stage_version_of(primary)) != 0 ? watch_revision_of(image) : 0;
+    } else if (is_canary && enters_phase(write, "Succeeded")) {
+        w->written.rejected = w->written.rejected_image = 0;
+    }
 }
 
 /* What anybody's write tells about a Canary. */

@@ -44,6 +44,7 @@ struct written {
     int known_to;         /* ... when so many processes had begun */
     uint64_t succeeded;   /* the primary's revision when the status last reported a success */
     uint64_t rejected;    /* the revision that was rolled back last; 0 = none */
+    uint64_t rejected_image; /* the same without configs, if the primary had another image */
     uint64_t installed;   /* the revision that the primary was made of */
     ms_t ready_ms[SIDES]; /* when a pod was ready last */
     bool was_ready[SIDES]; /* at the last write of a pod */
