@@ -394,8 +394,11 @@ START_TEST(a_cluster_that_refuses_owners_is_not_asked_again)
     w.later_ms = 60000;
     opworld_run_for(&w, 700000);
     ck_assert_uint_eq(calls_while_waiting, 0);
-    ck_assert(opworld_said(&w, "set the chart's value ownerReferencesEnforced"));
+    ck_assert(opworld_events_hold(&w, "ownerReferencesEnforced, and restart the operator"));
     ck_assert_uint_eq(json_count(object_owners(deployment("podinfo-primary"))), 1);
+    w.refuses_owners = false;
+    opworld_run_for(&w, 30000);
+    ck_assert(second_owner_find(deployment("podinfo-primary"), "podinfo", ""));
     opworld_release(&w);
 }
 END_TEST
