@@ -271,22 +271,66 @@ test_an_older_history_gives_no_figure_that_depends_on_first_errors() {
         says '% to '
         says 'which this older history does not record; --prometheus with --refresh'
     done
-    sed 's/threshold: 2/threshold: 3/' canary.yaml >edited.yaml
-    for command in {tune,sweep,mutate}' app.yaml canary.yaml' 'diff canary.yaml edited.yaml'; do
-        # shellcheck disable=SC2086 # the command and its files
-        exits 3 "$coalmine" $command --history history.db --runs 200
-        says 'the figures of hourly-zero/web depend on the first errors'
-        says --refresh
-        does_not_say %
-    done
-    # Half of the requests fail either way. With the looser bound, the usual errors stop no release.
-    exits 0 "$coalmine" sweep app.yaml canary.yaml --history history.db --runs 200 --error-rate 0.5
-    sed -i 's/min: 99/min: 80/' edited.yaml
-    local loose=("$coalmine" sweep app.yaml edited.yaml --history history.db --runs 200 --error-rate 0)
-    exits 0 "${loose[@]}"
-    exits 3 "${loose[@]}" --set 'analysis.metrics[0].thresholdRange.min=80,99'
     audit "${fetch[@]}" --refresh
     has ".falseRollbacks.p == $p and .uncertain == null"
+}
+older=(--history history.db --runs 200)
+fetch_older_history() {
+    files hourly-zero rate
+    audit "${fetch[@]}"
+    forget_first_errors
+}
+test_sweep_and_mutate_mark_what_an_older_history_leaves_open() {
+    fetch_older_history
+    for command in sweep mutate; do
+        "$coalmine" $command app.yaml canary.yaml "${older[@]}" >text || [ $command$? = mutate1 ]
+        head -1 text | grep -F '? The figures are not known.'
+        "$coalmine" $command app.yaml canary.yaml "${older[@]}" --output=json >json || [ $command$? = mutate1 ]
+        has '(.cells // .faults | length > 0) and (.notKnown | test("% to .*--refresh"))'
+    done
+    exits 0 "$coalmine" sweep app.yaml canary.yaml "${older[@]}" --db sweep.db
+    sqlite3 sweep.db 'SELECT caveat FROM sweeps' | grep 'not known'
+    # Half of the requests fail either way. With the looser bound, the usual errors stop no release.
+    exits 0 "$coalmine" sweep app.yaml canary.yaml "${older[@]}" --error-rate 0.5
+    does_not_say 'not known'
+    sed -i 's/min: 99/min: 80/' canary.yaml
+    exits 0 "$coalmine" sweep app.yaml canary.yaml "${older[@]}" --error-rate 0
+    does_not_say 'not known'
+    exits 0 "$coalmine" sweep app.yaml canary.yaml "${older[@]}" --error-rate 0 --set 'analysis.metrics[0].thresholdRange.min=80,99'
+    says 'not known'
+}
+test_diff_doubts_only_what_an_older_history_leaves_open() {
+    fetch_older_history
+    for edit in 's/min: 99/min: 99.9/' 's/threshold: 2/threshold: 1/'; do
+        sed "$edit" canary.yaml >edited.yaml
+        exits 0 "$coalmine" diff canary.yaml edited.yaml "${older[@]}"
+        says '? The old figures are not known.'
+        says --refresh
+        does_not_say ✓
+        does_not_say '✗ **Worse'
+    done
+    exits 0 "$coalmine" diff canary.yaml edited.yaml "${older[@]}" -o json
+    jq -e '.notKnown and .a.sweep.notKnown' "$out"
+    # 5% errors are stopped either way, and a check later than before.
+    sed 's/threshold: 2/threshold: 3/' canary.yaml >edited.yaml
+    exits 1 "$coalmine" diff canary.yaml edited.yaml "${older[@]}" --exit-code
+    says '✗ **Worse:** a version with 5% errors'
+    sed 's/min: 99/min: 98/' canary.yaml >edited.yaml
+    exits 1 "$coalmine" diff canary.yaml edited.yaml "${older[@]}" --exit-code
+    says '✗ **Worse'
+    says 'allows more than before'
+}
+test_tune_writes_no_advice_that_an_older_history_leaves_open() {
+    files week series
+    run --runs 200 --since 2d --until "$(at 0)" "${fetch[@]}"
+    forget_first_errors
+    cp canary.yaml before.yaml
+    "$coalmine" tune app.yaml canary.yaml "${older[@]}" --output=json >json || [ $? = 1 ]
+    has '.advice != null and .diff == "" and (.notKnown | test("% to .*--refresh"))'
+    exits 3 "$coalmine" tune app.yaml canary.yaml "${older[@]}" --write
+    says '# ? The figures are not known.'
+    says 'Recommended:'
+    cmp canary.yaml before.yaml
 }
 test_an_older_history_gives_no_verdict_that_depends_on_first_errors() {
     local command=("$coalmine" audit app.yaml canary.yaml --history history.db --runs 200 --max-false-rollbacks 30% --catch 50%@50%)
@@ -296,8 +340,8 @@ test_an_older_history_gives_no_verdict_that_depends_on_first_errors() {
     forget_first_errors
     exits 3 "${command[@]}"
     says '1 Canary needs a newer history.'
-    exits 3 "$coalmine" sweep app.yaml canary.yaml --history history.db --runs 200 --error-rate 0
-    says --refresh
+    exits 0 "$coalmine" sweep app.yaml canary.yaml --history history.db --runs 200 --error-rate 0
+    says '? The figures are not known.'
     exits 3 "${command[@]}" -o json
     jq -e '.uncertain == 1 and (.canaries[0] | .fine == null and .advice == null and .history.requests > 0)' "$out"
 }

@@ -172,7 +172,7 @@ test_a_release_that_fails_requests_is_rolled_back() {
 test_an_outage_without_a_deploy_is_no_release() {
     canary outage
     replay 3 "${fetch[@]}" --save tests/outage.yaml
-    says 'No release: the pods of shop/outage show no new version'
+    says 'No release: in the four hours before the incident, the pods of shop/outage'
     says 'Suppose that a new version behaved like this'
     does_not_say 'In the real incident'
     has '.stopped == null and .whyNotCode == "noRelease" and .rollback.p == 1 and .rollback.failedRequests == null'

@@ -165,6 +165,7 @@ static void report_json(struct strbuf *out, const struct whatif_setup *s, const 
                 control_is_promoted(&t->healthy) ? "true" : "false");
     whatif_add_number(out, (double)t->healthy.promoted / (double)t->healthy.runs);
     strbuf_addf(out, "},\"faults\":[\n%s\n]", strbuf_str(&t->rows[0]));
+    whatif_write_not_known_json(out, s->plan.not_known);
     first_errors_write_json(out, &t->first_errors, &s->source);
     whatif_write_notes_json(out, s->plan.notes);
 }
@@ -192,6 +193,7 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
     struct strbuf caveat = STRBUF_INIT;
     char share[16];
 
+    whatif_write_not_known(out, "", s->plan.not_known);
     write_answer(out, s, t);
     first_errors_say(&caveat, &t->first_errors, &s->source);
     if (t->first_errors.matter)
@@ -225,9 +227,6 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
         return EXIT_USAGE;
     usual_note_ignored_errors(s, m->args);
     whatif_tell_metrics(s, m->args);
-    rc = lost_errors_check_faults(s, "mutate");
-    if (rc != 0)
-        return rc;
     if (m->json) {
         strbuf_adds(&m->out, "\"canary\":");
         strbuf_add_json(&m->out, name, strlen(name));
@@ -245,6 +244,7 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
         }
         return EXIT_INPUT;
     }
+    s->plan.not_known = lost_errors_doubt(s, "The figures", true);
     rc = control_play(&s->plan, 0, &t.healthy);
     if (rc == 0)
         rc = play_faults(m, s, miss[0], &t);

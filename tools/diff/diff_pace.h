@@ -17,6 +17,7 @@ struct whatif_result;
 /* What a kind of bad release costs under the old and the new policy. */
 struct bad_release {
     const char *fault; /* "with 5% errors"; NULL = none is known to be stopped */
+    double errors; /* its error rate, if it is simulated; else 0 */
     enum cost_unit { COST_FAILED_REQUESTS, COST_SLOW_REQUESTS, COST_TRAFFIC } unit;
     double rps; /* at which it was simulated, if the table has several rates; else 0 */
     double runs_s[2], cost[2]; /* before and after; COST_TRAFFIC is in percent times seconds */

@@ -70,6 +70,8 @@ void diff_find_first_errors(struct diff_pair *p);
  */
 bool diff_is_worse(const struct diff_pair *p);
 bool diff_is_shown_worse(const struct diff_pair *p); /* there is a ✗ */
+/* Return why the figures of the new side, or else of the old one, are not known; or NULL. */
+const char *diff_not_known(const struct diff_pair *p);
 
 /* Check whether saved series could change the mark. */
 bool diff_needs_series(const struct diff_pair *p);

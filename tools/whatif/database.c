@@ -186,8 +186,8 @@ static int put_sweep(struct writer *w, const cJSON *head)
     sqlite3_stmt *st = NULL;
     int rc = sqlite3_prepare_v2(w->db, sql, -1, &st, NULL) == SQLITE_OK ? 0 : -EIO;
 
-    if (rc == 0)
-        sqlite3_bind_text(st, 7, w->caveat, -1, SQLITE_STATIC);
+    if (rc == 0) /* if the figures are not known, what else qualifies them does not matter */
+        sqlite3_bind_text(st, 7, json_str_or(head, "notKnown", w->caveat), -1, SQLITE_STATIC);
     for (int i = 0; i < 6 && rc == 0; i++)
         rc = bind(st, i + 1, json_get(head, members[i]));
     if (rc == 0)

@@ -198,6 +198,7 @@ void whatif_write_json(struct strbuf *out, const struct whatif_plan *plan,
     strbuf_addf(out, ",\"version\":\"%s\",\"seed\":%llu,\"cellCount\":%zu", COALMINE_VERSION,
                 (unsigned long long)plan->seed, whatif_cell_count(plan->grid));
     strbuf_addf(out, ",\"profile\":\"%s\"", whatif_profile(plan->source));
+    whatif_write_not_known_json(out, plan->not_known);
     whatif_write_notes_json(out, plan->notes);
     if (written != SIZE_MAX) {
         strbuf_adds(out, ",\"written\":");

@@ -6,6 +6,7 @@
 #define COALMINE_AUDIT_LOST_ERRORS_H
 
 #include "tools/audit/base/backtest.h"
+#include "tools/whatif/faults.h"
 
 #define LOST_SERIES_PER_POD 10 /* over so many series a pod may spread its errors */
 #define LOST_ERRORS_LACK "the first errors of new series, which this older history does not record"
@@ -28,14 +29,16 @@ double lost_errors_at_most(uint64_t failed, double deploys);
  * lack, and return the figures that differ. None do unless s->unknown_first_errors is set.
  */
 struct lost_errors lost_errors_try(const struct whatif_setup *s, const struct budget *budget);
+/* Check whether the lost errors move the rollbacks of releases with fault `f`. */
+bool lost_errors_move_fault(const struct whatif_setup *s, const struct fault *f);
+/* The same for releases with this rate of extra errors. */
+bool lost_errors_move(const struct whatif_setup *s, double errors);
 /*
- * Check that the lost errors move no figure of releases with these `count` error rates, under any
- * setting of the grid. Returns 0, or EXIT_INPUT after printing the error.
+ * Return sentences for plan.not_known if the lost errors move a figure, or else NULL. They give the
+ * first ranges, and call the figures `subject`. Releases with the grid's error rates are tried under
+ * each setting; `with_faults` adds a healthy release and the faults of `mutate`.
  */
-int lost_errors_check(const struct whatif_setup *s, const char *verb, const double *errors,
-                      size_t count);
-/* As lost_errors_check(), for a healthy release and the error rates of the faults of `mutate`. */
-int lost_errors_check_faults(const struct whatif_setup *s, const char *verb);
+const char *lost_errors_doubt(const struct whatif_setup *s, const char *subject, bool with_faults);
 
 static inline bool lost_errors_matter(const struct lost_errors *l)
 {
