@@ -44,7 +44,8 @@ static void walk(int rule, bool fixed)
 
 START_TEST(the_example_of_each_page_fires)
 {
-    walk(_i, false);
+    if (_i != CM318) /* only `test` reports it, see tests/golden/test_gaps.sh */
+        walk(_i, false);
 }
 END_TEST
 

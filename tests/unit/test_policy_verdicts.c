@@ -318,7 +318,8 @@ static const char *difference(struct http_client *http, const struct policy *p, 
                               const cJSON *result)
 {
     const char *line = json_text(result, "summary");
-    bool promotes[COUNT(releases)];
+    const bool has_failed = code != 0 && strcmp(json_text(result, "outcome"), "not-tested") != 0;
+    bool promotes[COUNT(releases)], has_all_verdicts = true;
 
     for (int i = 0; i < COUNT(releases); i++) {
         const char *said =
@@ -327,11 +328,14 @@ static const char *difference(struct http_client *http, const struct policy *p, 
         promotes[i] = cluster_promotes(http, p, i);
         if (said && strcmp(said, promotes[i] ? "promoted" : "rolled-back") != 0)
             return arena_printf(arena, "%s is not %s in a cluster", releases[i].name, said);
-        if (!said && code == 0 &&
+        has_all_verdicts = has_all_verdicts && said;
+        if (!said && !has_failed &&
             !(p->may_doubt && (strstr(line, "not evaluated") || strstr(line, "not tested"))))
             return arena_printf(arena, "%s has no verdict", releases[i].name);
     }
-    if (code != 0 && promotes[0] && !(promotes[1] && promotes[3]))
+    if (has_all_verdicts && promotes[1]) /* such as a policy that only bounds the latency */
+        return code == 0 ? "a policy that promotes 50% errors passes" : NULL;
+    if (has_failed && promotes[0] && !(promotes[1] && promotes[3]))
         return "a policy that works is refused";
     return code == 0 && !promotes[0] && !p->may_doubt ? "a broken policy passes" : NULL;
 }
