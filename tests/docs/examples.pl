@@ -47,6 +47,7 @@ sub check_line {
         if ($program eq 'make') {
             fail("$page: make has no target $_") for grep { /^[a-z][a-z-]*$/ && !$targets{$_} } @words;
         }
+        next if $program eq 'set' && $line =~ /\[ -e "\$1" \]/; # the reader's files, which may be absent
         my @read = map { $_ && $words[$_ - 1] =~ /^(?:--save-series|--save|-o)$/ ? () : $words[$_] } 0 .. $#words;
         for my $path (grep {m{^(?:bench|crds|docs|scenarios|scripts|tests)/[a-z0-9_./*-]*$}} $program, @read) {
             fail("$page: there is no $path") unless grep {-e} glob $path;

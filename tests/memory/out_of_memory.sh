@@ -85,7 +85,8 @@ test_a_waiting_writer_notices_that_the_new_database_is_removed() {
     touch sweep.db # as a third writer would
     exec 3>&-
     wait $waiter || code=$?
-    equals $code 4
+    equals $code 0
+    equals "$(sqlite3 sweep.db 'SELECT count(*) FROM sweeps')" 1 # and not in the removed file
 }
 
 unpack() { # NAME FILE
