@@ -39,9 +39,8 @@ await "$canaries/shop" '.status.phase == "Initialized"'
 await "$service" '.spec.selector == {app: "shop-primary"} and .spec.ports[0].port == 80 and .spec.ports[0].targetPort == "http"'
 await "$apps/shop-primary" '.status.readyReplicas == 4'
 
-curl -sf -o /dev/null -X PATCH -H 'Content-Type: application/merge-patch+json' -d '{"spec": {"revertOnDeletion": true}}' "$api/$canaries/shop"
 curl -sf -o /dev/null -X DELETE "$api/$canaries/shop"
-await "$canaries" '.items == []'
+await "$apps" '[.items[].metadata.name] == ["shop"]'
 await "$service" '.spec.selector == {app: "shop"}'
 await "$apps/shop" '.status.readyReplicas == 4'
 echo "a converted application moves to the primary and back, and always has ready pods"

@@ -125,9 +125,19 @@ test_old_figures_of_init_leave_its_comments_when_they_become_false() {
 }
 test_a_comment_that_goes_with_its_field_is_named() {
     first
-    sed -i 's/revertOnDeletion: true.*/revertOnDeletion: true # see the runbook/' deploy/canary.yaml
+    sed -i 's/weight-by: pods.*/weight-by: pods # see the runbook/' deploy/canary.yaml
     refit 0 first --in-place
     equals "$(grep 'the comment' "$err")" '  removed     the comment # see the runbook'
+}
+test_a_refit_neither_adds_nor_removes_the_finalizer() {
+    for field in '' '  revertOnDeletion: true'; do
+        first
+        [ -z "$field" ] || sed -i "s/^  targetRef:/$field\n&/" deploy/canary.yaml
+        for option in '' --in-place; do
+            refit 0 first $option
+            equals "$(grep revertOnDeletion "$out")" "$field"
+        done
+    done
 }
 test_a_file_with_the_deployment_is_printed_whole_with_a_warning() {
     first

@@ -4,6 +4,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/object.h"
+#include "adapters/base/second_owner.h"
 #include "adapters/base/time.h"
 #include "adapters/workload/pod_status.h"
 #include "adapters/workload/replica_sets.h"
@@ -316,6 +317,8 @@ static cJSON *read_side(struct side s, struct kube_client *kube, const char **pr
 
     s.workload = workload;
     side = workload ? build_side(&s, kube, problem) : cJSON_CreateNull();
+    if (s.is_primary && second_owner_find(workload, s.o->canary.spec.target_name, ""))
+        build_set(side, "outlivesCanary", build_bool(true));
     json_free(workload);
     return side;
 }

@@ -379,7 +379,7 @@ static void change_mode(struct refit *r)
 {
     static const char *const annotations[] = {PREFIX "in-place", PREFIX "weight-by",
                                               PREFIX "rollback", PREFIX "route-kind"};
-    static const char *const fields[] = {"provider", "ingressRef", "routeRef", "revertOnDeletion"};
+    static const char *const fields[] = {"provider", "ingressRef", "routeRef"};
     const struct provider_features *f = provider_features_find(r->app->provider);
     cJSON *service = json_get(spec_of(r->canary), "service");
 

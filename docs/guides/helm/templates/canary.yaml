@@ -20,7 +20,6 @@ spec:
   {{- if .Values.autoscaling.enabled }}
   autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: {{ .Release.Name }}}
   {{- end }}
-  revertOnDeletion: true
   service:
     port: 80
     targetPort: http
