@@ -104,11 +104,16 @@ test_a_conditional_rule_for_the_root_names_its_neighbour() {
     neighbour=$(sed 1d route-api.yaml) && rm route-api.yaml
     life "{at: 5m, apply: $neighbour}, $release" 'promoted: v2, event: loses some requests for shop.test/api'
 }
-test_a_deletion_ends_although_its_route_cannot_be_written() {
-    application && canary istio
-    for status in 403 409 422 500; do
-        life "{at: 19m, fail: update VirtualService, status: $status, for: 1h}, $deletion"
-        says 'deleted canaries/web'
+# The operator's route outlives the Canary, so the primary must outlive the route's old backend.
+test_the_primary_stays_while_the_route_of_a_deleted_canary_cannot_be_written() {
+    local reverts
+    for reverts in true false; do
+        application && canary istio && sed -i "s/revertOnDeletion: true/revertOnDeletion: $reverts/" canary.yaml
+        for status in 403 409 422 500; do
+            life "{at: 19m, fail: update VirtualService, status: $status, for: 5m}, $deletion"
+            says 'deleted canaries/web'
+            grep -qE '^ *0:2[4-9]:.* deleted deployments/web-primary' "$out" || fail "the primary went too early, or never: $(tail -n 40 "$out")"
+        done
     done
 }
 test_only_the_wildcard_rule_that_applies_is_compared() {
