@@ -11,6 +11,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/resource.h"
+#include "adapters/base/second_owner.h"
 #include "tests/support/opworld.h"
 #include "tests/support/stored_objects.h"
 #include "tests/support/suite.h"
@@ -462,18 +463,26 @@ START_TEST(write_at_rest)
 }
 END_TEST
 
-static bool only_lists_given_keys(const struct simkube_write *write)
+/* Check whether a write only adds a second owner, or the operator's note on that kind of object. */
+static bool only_adds_notes(const struct simkube_write *write)
 {
-    cJSON *annotations = build_copy(json_at(write->after, "metadata", "annotations", NULL));
-    bool only = strcmp(write->resource, "services") == 0 &&
-                json_get(annotations, "coalmine.dev/given") != NULL;
+    const char *note =
+        strcmp(write->resource, "services") == 0 ? "coalmine.dev/given" : DELETION_ANNOTATION;
+    const cJSON *before = json_get(write->before, "metadata");
+    const cJSON *after = json_get(write->after, "metadata");
+    cJSON *annotations = build_copy(json_get(after, "annotations"));
+    cJSON *old_annotations = build_copy(json_get(before, "annotations"));
+    const bool adds_owner = json_count(json_get(after, "ownerReferences")) ==
+                            json_count(json_get(before, "ownerReferences")) + 1;
+    bool only = before && after &&
+                (adds_owner || (json_get(annotations, note) && !json_get(old_annotations, note)));
 
-    json_remove(annotations, "coalmine.dev/given");
-    only = only &&
-           maps_equal(annotations, json_at(write->before, "metadata", "annotations", NULL)) &&
-           maps_equal(json_at(write->after, "metadata", "labels", NULL),
-                      json_at(write->before, "metadata", "labels", NULL)) &&
+    json_remove(annotations, note);
+    json_remove(old_annotations, note);
+    only = only && maps_equal(annotations, old_annotations) &&
+           maps_equal(json_get(after, "labels"), json_get(before, "labels")) &&
            json_equal(json_get(write->after, "spec"), json_get(write->before, "spec"));
+    json_free(old_annotations);
     json_free(annotations);
     return only;
 }
@@ -486,7 +495,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
     const char *kind = json_text(object, "kind");
 
     if (strcmp(write->user, "admin") == 0 && strcmp(kind, "Event") != 0 &&
-        strcmp(kind, "Canary") != 0 && !only_lists_given_keys(write)) {
+        strcmp(kind, "Canary") != 0 && !only_adds_notes(write)) {
         char *text = json_print(object);
 
         strbuf_addf(seen, "%s\n", text);
@@ -494,7 +503,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
     }
 }
 
-START_TEST(an_upgrade_writes_only_the_list_of_given_keys)
+START_TEST(an_upgrade_writes_only_notes_and_second_owners)
 {
     FILE *file = fopen(AT_REST, "r");
     char *line = calloc(1, 1 << 16);
@@ -542,7 +551,7 @@ static const struct test tests[] = {
     TEST_TIMES(pods_that_an_autoscaler_adds_do_not_end_a_rollout, 2),
     TEST_TIMES(an_edit_in_mid_rollout_takes_nobodys_pods, 9),
     TEST(a_deleted_canary_leaves_what_it_found),
-    TEST(an_upgrade_writes_only_the_list_of_given_keys),
+    TEST(an_upgrade_writes_only_notes_and_second_owners),
 };
 
 static const struct test writing[] = {
