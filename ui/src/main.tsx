@@ -116,7 +116,7 @@ function Page({ about }: { about?: About | null }) {
     scrollTo(0, 0);
     // Who hears the page goes on at the new view.
     document.querySelector("main")?.focus({ preventScroll: true });
-  }, [path.join("/")]);
+  }, [view, path.slice(1).join("/")]);
   return (
     <>
       <Head about={about} at={view === "play" ? "Simulate" : "Releases"} />

@@ -26,7 +26,14 @@ async function visit(address) {
   return page;
 }
 const editor = (page) => page.getByRole("textbox", { name: /Canary as YAML/ });
-const makeHealthy = (page) => page.getByRole("slider", { name: /Error rate/ }).press("Home");
+/** Set the error rate to 0. A view that has just opened takes the focus, and can swallow a key. */
+async function makeHealthy(page) {
+  const slider = page.getByRole("slider", { name: /Error rate/ });
+  await until("the error rate is 0", async () => {
+    await slider.press("Home");
+    return (await slider.inputValue()) === "0";
+  });
+}
 async function copied(page, name) {
   await page.getByRole("button", { name: `Copy ${name}` }).click();
   await page.getByRole("status").getByText(`${name}: Copied`).waitFor();
