@@ -42,8 +42,10 @@ installed=$(cat path)/../share/doc/coalmine
 action 1 '^::error file=bad one/base.yaml.*CM101' INPUT_CHECK=$'good\nbad one\n'
 action 3 nowhere.yaml INPUT_CHECK=good INPUT_TEST=nowhere.yaml
 sed 's/min: 99/max: 500/; s/request-success-rate/request-duration/' good/base.yaml >blind.yaml
-action 0 'misses 50% errors' INPUT_TEST=blind.yaml
-action 1 'require-expect needs' INPUT_TEST=blind.yaml INPUT_REQUIRE_EXPECT=true
+action 1 'misses 50% errors' INPUT_TEST=blind.yaml
+echo 'canary: good/base.yaml' >what-if.yaml
+action 0 '1 skipped' INPUT_TEST=$'good\nwhat-if.yaml'
+action 1 'what-if.yaml' INPUT_TEST=$'good\nwhat-if.yaml' INPUT_REQUIRE_EXPECT=true
 action 2 "is true or false, not 'yes'" INPUT_TEST=blind.yaml INPUT_REQUIRE_EXPECT=yes
 sed '/successCondition/d' "$root/docs/migrate/rollout.yaml" >rollout.yaml
 action 1 '^::warning.*CM908' INPUT_CHECK=rollout.yaml INPUT_ARGO=true
