@@ -156,8 +156,9 @@ void file_name_temporary(struct strbuf *out, const char *path)
     if (strcmp(folder_of(path, folder), cleaned) != 0)
         remove_abandoned(folder_of(path, cleaned));
     strbuf_addf(out, "%s" TEMPORARY_MARK "%ld" TEMPORARY_END, path, (long)getpid());
-    if (!out->failed)
-        (void)unlink(out->data); /* left by a killed process that had our id */
+    /* A killed process may have had our id, and a running one may have it in another container. */
+    if (!out->failed && !is_in_use(out->data))
+        (void)unlink(out->data);
 }
 
 /*

@@ -67,4 +67,20 @@ test_a_temporary_file_in_use_stays_although_its_process_is_unknown() {
     equals "$(files)" './other.db ./third.db'
 }
 
+test_a_temporary_file_in_use_stays_although_it_has_our_process_id() {
+    cat >"$work/same-id" <<'END'
+until [ -e "$1/locked" ]; do sleep 0.05; done
+shift
+exec "$@"
+END
+    local writer code=0
+    : >"$err"
+    bash "$work/same-id" "$work" "$coalmine" simulate "$scenario" --db run.db >"$out" 2>"$err" &
+    writer=$!
+    sqlite3 "run.db.coalmine-$writer.tmp" 'BEGIN EXCLUSIVE' \
+        ".shell touch '$work/locked'; until [ -s '$err' ] || [ -e run.db ]; do sleep 0.05; done"
+    wait "$writer" || code=$?
+    equals "$code $(files)" "4 ./run.db.coalmine-$writer.tmp"
+}
+
 run_cases
