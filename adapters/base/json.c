@@ -533,3 +533,11 @@ void json_release(void *v)
 {
     json_free(v);
 }
+
+bool json_list_has(const cJSON *list, const cJSON *wanted)
+{
+    for (const cJSON *item = list ? list->child : NULL; item; item = item->next)
+        if (json_equal(item, wanted))
+            return true;
+    return false;
+}

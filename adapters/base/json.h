@@ -69,6 +69,8 @@ cJSON *json_child_object(cJSON *obj, const char *name);
 cJSON *json_copy(const cJSON *v); /* deep */
 /* Equal as JSON values: order of members does not matter, 1 equals 1.0. */
 bool json_equal(const cJSON *a, const cJSON *b);
+/* Check whether an item of `list`, which may be NULL, equals `wanted`. */
+bool json_list_has(const cJSON *list, const cJSON *wanted);
 /* RFC 7386. `target` is consumed; the result is the caller's. */
 cJSON *json_merge_patch(cJSON *target, const cJSON *patch);
 /* The patch that makes `after` of `before`: {} where they are equal. NULL when memory is out. */

@@ -104,13 +104,10 @@ void build_set(cJSON *object, const char *name, cJSON *value)
 
 void build_append_once(cJSON *list, cJSON *item)
 {
-    for (const cJSON *known = list ? list->child : NULL; known; known = known->next) {
-        if (json_equal(known, item)) {
-            json_free(item);
-            return;
-        }
-    }
-    build_append(list, item);
+    if (json_list_has(list, item))
+        json_free(item);
+    else
+        build_append(list, item);
 }
 
 void build_set_or_remove(cJSON *object, const char *name, cJSON *value)

@@ -13,7 +13,7 @@
 
 /* `more` is the option --shared-namespaces: names with commas between them, or NULL. */
 bool namespace_is_shared(const char *ns, const char *more);
-/* The arguments describe the template's spec.provider. */
+/* Check whether a MetricTemplate brings credentials. The arguments describe its spec.provider. */
 bool template_has_credentials(bool has_secret, bool has_headers, const char *address);
 
 #endif

@@ -71,18 +71,6 @@ int gateway_look_at_filters(struct call *c, const cJSON *live)
     return 0;
 }
 
-static bool holds(const cJSON *filters, const cJSON *wanted)
-{
-    const cJSON *filter;
-
-    cJSON_ArrayForEach(filter, filters)
-    {
-        if (json_equal(filter, wanted))
-            return true;
-    }
-    return false;
-}
-
 static void add_to_rule(const struct call *c, cJSON *rule)
 {
     const cJSON *had = json_get(rule, "filters");
@@ -91,7 +79,7 @@ static void add_to_rule(const struct call *c, cJSON *rule)
 
     cJSON_ArrayForEach(filter, c->filters)
     {
-        if (!holds(had, filter))
+        if (!json_list_has(had, filter))
             build_append(all, build_copy(filter));
     }
     cJSON_ArrayForEach(filter, had)
