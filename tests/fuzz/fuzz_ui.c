@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/ui/detail.h"
+#include "tools/status/detail.h"
 #include "tools/ui/play.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -5,8 +5,8 @@
 
 #include "testbed/simkube/controllers.h"
 #include "tools/client/status_print.h"
-#include "tools/ui/detail.h"
-#include "tools/ui/pods.h"
+#include "tools/status/detail.h"
+#include "tools/status/pods.h"
 
 #define POD_START_MS 25000
 #define GLANCE_MS 2000

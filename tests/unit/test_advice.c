@@ -12,7 +12,7 @@
 #include "testbed/simkube/controllers.h"
 #include "tests/support/suite.h"
 #include "tests/support/user.h"
-#include "tools/ui/actions.h"
+#include "tools/status/actions.h"
 
 #define SPEC(members) "{\"spec\":{" members "}}"
 #define WITHOUT(note) "{\"metadata\":{\"annotations\":{\"coalmine.dev/" note "\":null}}}"

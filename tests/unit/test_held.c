@@ -8,7 +8,7 @@
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 #include "tools/client/status_print.h"
-#include "tools/ui/detail.h"
+#include "tools/status/detail.h"
 
 #define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
 #define TEMPLATE "/apis/flagger.app/v1beta1/namespaces/test/metrictemplates/errors"

@@ -7,7 +7,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/pause_all.h"
-#include "tools/ui/outlook.h"
+#include "tools/status/outlook.h"
 #include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
 

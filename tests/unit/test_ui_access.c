@@ -1,5 +1,5 @@
 /* The dashboard's cache of a user's permissions. */
-#include "tools/ui/access.h"
+#include "tools/status/access.h"
 
 #include <check.h>
 

@@ -8,7 +8,7 @@
 #include "tests/support/processes.h"
 #include "tests/support/suite.h"
 #include "tools/ui/decide.h"
-#include "tools/ui/hide.h"
+#include "tools/status/hide.h"
 #include "tools/ui/past.h"
 
 #define ANNOTATED(annotations) "{\"metadata\":{\"annotations\":{" annotations "}}}"

@@ -11,9 +11,9 @@
 #include "adapters/kube/events.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
-#include "tools/ui/actions.h"
-#include "tools/ui/detail.h"
-#include "tools/ui/pods.h"
+#include "tools/status/actions.h"
+#include "tools/status/detail.h"
+#include "tools/status/pods.h"
 #include "tools/ui/revert.h"
 
 #define TARGET "/apis/apps/v1/namespaces/test/deployments/podinfo"

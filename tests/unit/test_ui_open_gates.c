@@ -6,7 +6,7 @@
 #include "adapters/base/arena.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/http/loop.h"
-#include "tools/ui/open_gates.h"
+#include "tools/status/open_gates.h"
 #include "tests/support/suite.h"
 
 static struct open_gates *gates;

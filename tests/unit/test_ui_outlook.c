@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "tools/ui/actions.h"
-#include "tools/ui/detail.h"
-#include "tools/ui/members.h"
-#include "tools/ui/pods.h"
+#include "tools/status/actions.h"
+#include "tools/status/detail.h"
+#include "tools/status/members.h"
+#include "tools/status/pods.h"
 #include "adapters/workload/pod_status.h"
 #include "engine/enough_pods.h"
 #include "testbed/simkube/controllers.h"

@@ -9,7 +9,7 @@
 
 #include "tests/support/processes.h"
 #include "tests/support/suite.h"
-#include "tools/ui/actions.h"
+#include "tools/status/actions.h"
 #include "tools/ui/ui.h"
 
 #define HOST "Host: localhost\r\n"

@@ -18,7 +18,7 @@
 #include "tools/client/command_answer.h"
 #include "tools/client/command_check.h"
 #include "tools/client/rollout_find.h"
-#include "tools/ui/outlook.h"
+#include "tools/status/outlook.h"
 #include "adapters/operator/operator.h"
 
 static struct command_order order_of(const struct args *args, struct arena *arena)

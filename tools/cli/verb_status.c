@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/http/loop.h"
 #include "tools/args/process.h"
 #include "tools/args/offered_commands.h"
 #include "tools/args/profile.h"
@@ -20,9 +21,9 @@
 #include "tools/client/status_wait.h"
 #include "tools/client/unseen_pushes.h"
 #include "tools/terminal/keys.h"
-#include "tools/ui/detail.h"
-#include "tools/ui/pods.h"
-#include "tools/ui/turns.h"
+#include "tools/status/detail.h"
+#include "tools/status/pods.h"
+#include "tools/status/turns.h"
 
 #define GATHER_MS 200 /* a tick changes a Canary several times */
 #define PODS_MS 5000  /* a watch lists the pods again after so long, or after a change */

@@ -5,7 +5,7 @@
 #include "adapters/manifest/targets.h"
 #include "adapters/workload/replica_sets.h"
 #include "adapters/workload/split_notes.h"
-#include "tools/ui/outlook.h"
+#include "tools/status/outlook.h"
 
 #define PAGE "docs/operations/production-is-broken.md#when-the-operator-is-down"
 

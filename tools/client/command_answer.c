@@ -16,8 +16,8 @@
 #include "adapters/manifest/group.h"
 #include "adapters/operator/command_result.h"
 #include "adapters/operator/stored.h"
-#include "tools/ui/audience.h"
-#include "tools/ui/outlook.h"
+#include "tools/status/audience.h"
+#include "tools/status/outlook.h"
 
 #define LOOK_MS 100
 #define LOOK_MAX_MS 1000

@@ -8,7 +8,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/base/shell_word.h"
 #include "tools/args/offered_commands.h"
-#include "tools/ui/actions.h"
+#include "tools/status/actions.h"
 
 #define IN_SYNC_LAG_MS 1500 /* the operator notices a push within this time */
 #define LOOK_MS 250

@@ -4,7 +4,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
-#include "tools/ui/audience.h"
+#include "tools/status/audience.h"
 
 #define NOTICE_MS 3000 /* a running operator has noticed a push by then */
 

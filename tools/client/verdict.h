@@ -7,7 +7,7 @@
 #define COALMINE_CLIENT_VERDICT_H
 
 #include "adapters/operator/target_version.h"
-#include "tools/ui/outlook.h"
+#include "tools/status/outlook.h"
 
 enum verdict {
     VERDICT_NONE,

@@ -10,9 +10,6 @@
 #include "adapters/kube/cache.h"
 #include "tools/scenario/scenario.h"
 
-/* A member of its Canaries: the Canary as it was written, before its times were shortened. */
-#define DEMO_WRITTEN "written"
-
 struct demo;
 /* Create an empty demo. Returns NULL when memory is out. */
 struct demo *demo_new(struct loop *l);

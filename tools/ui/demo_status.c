@@ -7,6 +7,7 @@
 #include "adapters/base/release_record.h"
 #include "adapters/base/release_value.h"
 #include "adapters/manifest/annotations.h"
+#include "tools/status/detail.h"
 #include "tools/ui/demo.h"
 #include "tools/ui/internal.h"
 #include "engine/pace.h"

@@ -6,7 +6,7 @@
 #include "adapters/kube/cache.h"
 #include "tools/ui/rows.h"
 #include "tools/ui/users.h"
-#include "tools/ui/outlook.h"
+#include "tools/status/row.h"
 #include "tools/ui/ui.h"
 
 #define LOOK_MS 60000 /* how often rollouts are looked at of which nothing is heard any more */
@@ -67,12 +67,6 @@ void page_answer(struct ui *ui, struct server_call *call);
 int64_t ui_mono_ms(const struct ui *ui);
 int64_t ui_now_ms(const struct ui *ui);
 struct outlook_options ui_outlook_options(const struct ui *ui);
-cJSON *build_time(int64_t ms); /* null for 0 */
-cJSON *build_text_or_null(const char *text);
-/* Build the JSON for the n-th of the release's predicted ticks. 0 is the next tick. */
-cJSON *build_step(const struct outlook *o, size_t n);
-/* Build the JSON for a Canary's row in the table. */
-cJSON *build_row(const struct outlook *o);
 /*
  * Return a Canary's row as JSON text, from the cache if it is current. The text is valid until the
  * next call. Returns NULL when memory is out.

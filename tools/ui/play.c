@@ -17,7 +17,7 @@
 #include "tools/scenario/trace/show.h"
 #include "tools/ui/answer.h"
 #include "tools/ui/checked_files.h"
-#include "tools/ui/outlook.h"
+#include "tools/status/outlook.h"
 #include "tools/ui/play_parts.h"
 #include "tools/ui/play_settings.h"
 #include "tools/ui/ui.h"

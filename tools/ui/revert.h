@@ -6,7 +6,7 @@
 #define COALMINE_UI_REVERT_H
 
 #include "adapters/kube/client.h"
-#include "tools/ui/outlook.h"
+#include "tools/status/outlook.h"
 
 /*
  * Add to `detail` how to revert the target to the previous version: as "revert" after a rollback,

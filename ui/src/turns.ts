@@ -1,6 +1,6 @@
 // Behind whom a queued release waits. The server's rows cannot say it, because they are shared by
 // people who may see different namespaces. `coalmine status` uses the same words
-// (tools/ui/turns.c).
+// (tools/status/turns.c).
 import type { Row } from "./api";
 import { idOf } from "./live";
 
