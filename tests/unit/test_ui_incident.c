@@ -27,14 +27,12 @@
 static struct opworld w;
 static cJSON *detail;           /* of the last look */
 static struct strbuf requested; /* the paths of its requests, one a line */
-static bool as_older_operator;  /* the look sees what an operator before 0.12 would have left */
 static bool have_events_expired;
 
 static void setup(void)
 {
     opworld_init(&w, 11);
     w.metric = 100;
-    as_older_operator = false;
     have_events_expired = false;
 }
 
@@ -79,22 +77,8 @@ static bool add_event(void *ctx, const cJSON *event)
     const struct watch_sink *sink = ctx;
     cJSON *copy = build_own(build_copy(event));
 
-    if (as_older_operator && json_int(copy, "count", 1) > 1)
-        build_set(build_child(build_child(copy, "metadata"), "annotations"), EVENT_VALUES,
-                  build_str("{\"request-success-rate\":99.5}"));
     sink->list_item(sink->ctx, copy);
     return true;
-}
-
-static void forget_person(cJSON *canary)
-{
-    cJSON *release = condition_find(json_get(canary, "status"), RELEASE_TYPE);
-    char *message = build_dup(json_text(release, "message")), *member = strstr(message, "byPerson");
-
-    if (member)
-        *member = 'x';
-    build_set(release, "message", build_str(message));
-    free(message);
 }
 
 static void look(void)
@@ -117,8 +101,6 @@ static void look(void)
     if (!have_events_expired)
         simkube_each(w.k, "", "events", "test", add_event, &sink);
     sink.list_end(sink.ctx, "1");
-    if (as_older_operator)
-        forget_person(canary);
     ck_assert_int_eq(outlook_read(&o, &options, canary, cache), 0);
     json_free(detail);
     detail = detail_build(&o, kube, NULL);
@@ -174,8 +156,7 @@ START_TEST(a_version_promoted_by_a_person_shows_no_earlier_check)
 {
     int64_t deployed_ms;
 
-    install(_i & 1);
-    as_older_operator = _i & 2;
+    install(_i);
     opworld_set_image(&w, "podinfo", "podinfo:2");
     w.later = deploy_and_promote;
     w.later_ms = 200000;
@@ -472,7 +453,7 @@ END_TEST
 static const struct test tests[] = {
     TEST_EACH(a_gate_chooses_only_a_service_and_its_port, gates),
     GROUP("releases", .setup = setup, .teardown = teardown),
-    TEST_TIMES(a_version_promoted_by_a_person_shows_no_earlier_check, 4),
+    TEST_TIMES(a_version_promoted_by_a_person_shows_no_earlier_check, 2),
     TEST(a_person_who_promotes_after_a_check_has_skipped_only_the_rest),
     TEST(a_release_that_waits_for_its_start_shows_no_check),
     TEST(a_metric_that_failed_its_test_does_not_pass_once_the_events_expire),

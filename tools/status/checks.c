@@ -39,55 +39,6 @@ static size_t first_event(const struct outlook *o, const struct event_text *text
 }
 
 /*
- * Build an object with the metric values of the tick at `at_ms`. Returns NULL if it measured
- * nothing.
- */
-static cJSON *values_in_course(const struct outlook *o, int64_t at_ms)
-{
-    const struct analysis_spec *a = &o->canary.spec.analysis;
-    const struct last_check *c = &o->last_check;
-    uint32_t point = first_point(o);
-    cJSON *values = NULL;
-
-    while (point < c->point_count && c->points[point].at_ms < at_ms - 1000)
-        point++;
-    if (point == c->point_count || c->points[point].at_ms > at_ms + TOGETHER_MS)
-        return NULL;
-    for (uint32_t i = 0; i < a->metric_count; i++) {
-        double value;
-
-        if (!last_check_value(c, a->metrics[i].name, point, &value))
-            continue;
-        values = values ? values : build_object(NULL);
-        build_set(values, a->metrics[i].name, cJSON_CreateNumber(value));
-    }
-    return values;
-}
-
-/*
- * Return the metric values measured with Event `index`, or NULL. Operators before 0.12 left stale
- * values on a repeated Event. So if it first occurred before this release, use the status's history
- * of checks instead. Without that history, trust only the values of an Event that announces a step.
- */
-static cJSON *values_of(const struct telling *tell, size_t index)
-{
-    const struct outlook *o = tell->o;
-    const struct canary_event *e = &o->events.items[index];
-    const bool is_step =
-        (tell->texts[index].id == EVENT_ADV_W || tell->texts[index].id == EVENT_ADV_IT) &&
-        event_text_without_prefix(e->message) == e->message;
-    const int64_t start_ms = tell->first > 0 ? o->events.items[tell->first - 1].at_ms : 0;
-    const bool is_repeated = e->count > 1 && index + 1 >= tell->first && e->at_ms >= o->began_ms &&
-                             e->first_ms <= (o->began_ms > start_ms ? o->began_ms : start_ms);
-
-    if (e->values == NULL)
-        return NULL;
-    if (is_repeated && (o->last_check.point_count > 0 || !is_step))
-        return values_in_course(o, e->at_ms);
-    return json_parse(e->values, strlen(e->values), NULL);
-}
-
-/*
  * Guess the metric of a failed built-in query, whose Event does not name it. Set r->index to the
  * first built-in metric without a value.
  */
@@ -118,7 +69,9 @@ bool checks_read_events(struct telling *tell)
         texts[i] = event_text_read(&o->canary.spec, o->events.items[i].message);
     tell->first = first_event(o, texts);
     for (size_t i = 0; i < o->events.count; i++) {
-        tell->values[i] = values_of(tell, i);
+        const char *values = o->events.items[i].values;
+
+        tell->values[i] = values ? json_parse(values, strlen(values), NULL) : NULL;
         name_unread(o, &texts[i], tell->values[i]);
     }
     return true;

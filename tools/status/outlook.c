@@ -345,10 +345,7 @@ static int64_t release_began_ms(const struct outlook *o)
     return recorded_ms > o->last_check.began_ms ? recorded_ms : o->last_check.began_ms;
 }
 
-/*
- * Check whether a person promoted the newest release. Operators before 0.12 say so only in an
- * Event.
- */
+/* Check whether a person promoted the newest release. Without a record, only an Event says so. */
 static bool is_promoted_by_person(const struct outlook *o)
 {
     const enum phase phase = o->status.phase;
@@ -356,6 +353,8 @@ static bool is_promoted_by_person(const struct outlook *o)
     if (o->cancelled ||
         !(outlook_promotes(o) || phase == PHASE_FINALISING || phase == PHASE_SUCCEEDED))
         return false;
+    if (o->record)
+        return json_bool(o->record, "byPerson", false);
     for (size_t i = o->events.count; i > 0 && o->began_ms > 0; i--) {
         const struct canary_event *e = &o->events.items[i - 1];
 
@@ -363,7 +362,7 @@ static bool is_promoted_by_person(const struct outlook *o)
             event_text_read(&o->canary.spec, e->message).id == EVENT_PROMOTED_NOW)
             return true;
     }
-    return json_bool(o->record, "byPerson", false);
+    return false;
 }
 
 /* ---- all of it ---- */

@@ -72,8 +72,7 @@ static struct holder in_plain_words(const struct outlook *o, enum holder_kind ki
 
 /*
  * Return the cause of the current wait, such as a gate's answer, from the condition Held. Returns
- * NULL if the condition gives no cause or is about another wait. The condition may be stale,
- * because an older operator leaves it unchanged.
+ * NULL if the condition gives no cause or is about another wait.
  */
 static const char *stored_cause(const struct outlook *o)
 {

@@ -301,11 +301,12 @@ static struct holder by_person(const struct outlook *o)
 
 /*
  * Return `sentence` with who aborted the release and why, if it is about an abort and lacks that.
+ * The operator adds it only while it still has the command.
  */
 static const char *with_who_aborted(const struct outlook *o, const char *sentence)
 {
     if (!event_text_is_abort(sentence) || event_text_names_aborter(sentence))
-        return sentence; /* only an older operator does not say who */
+        return sentence;
     for (size_t i = o->events.count; i > 0; i--) {
         const char *who = event_text_asker(o->events.items[i - 1].message, "abort");
 
