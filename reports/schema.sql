@@ -316,7 +316,7 @@ CREATE TABLE IF NOT EXISTS asks (
     PRIMARY KEY (run, seq)
 ) WITHOUT ROWID;
 
--- What `coalmine sweep --db` and `coalmine merge --db` write: one row per sweep, one per cell of its grid.
+-- What `coalmine sweep --db` writes: one row per sweep, one per cell of its grid.
 -- settings is JSON: the fields below .spec that the cell sets, by their paths.
 CREATE TABLE IF NOT EXISTS sweeps (
     sweep INTEGER PRIMARY KEY,

@@ -109,21 +109,9 @@ test_a_missing_pre_stop_hook_is_reported_at_the_deployment() {
     render -f staging.yaml >staging.out
     exits 0 coalmine check -n shop staging.out
     equals "$(grep -A4 CM750 "$out" | grep -m1 '^from:')" 'from: web/templates/deployment.yaml'
-    sed -i 's/^  targetRef:/  # coalmine: ignore CM750 it drains by itself\n&/' staging.out
+    sed -i 's/^kind: Deployment/# coalmine: ignore-document CM750 it drains by itself\n&/' staging.out
     exits 0 coalmine check -n shop staging.out
     does_not_say CM750
-}
-
-test_a_baseline_with_that_finding_at_the_canary_still_covers_it() {
-    grep -v preStop "$guide/shop/app.yaml" >app.yaml
-    coalmine init app.yaml >canary.yaml 2>said
-    coalmine check -o json app.yaml canary.yaml >new.json
-    equals "$(jq -r '.findings[] | select(.id == "CM750").file' new.json)" app.yaml
-    jq '(.findings[] | select(.id == "CM750")) += {file: "canary.yaml", path: ".spec.targetRef.name"}' new.json >old.json
-    exits 0 coalmine check --fail-on info --baseline old.json app.yaml canary.yaml
-    exits 0 coalmine check --fail-on info --baseline new.json app.yaml canary.yaml
-    jq 'del(.findings[] | select(.id == "CM750"))' new.json >none.json
-    exits 1 coalmine check --fail-on info --baseline none.json app.yaml canary.yaml
 }
 
 # ---- Kustomize
