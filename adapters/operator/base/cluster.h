@@ -34,6 +34,8 @@ struct feed {
     bool optional; /* no Canary needs this kind; see feed_find_optional */
     bool absent;   /* it is optional, and not installed or forbidden */
     bool awaited;  /* a tick searched it before its first list, and must run again afterwards */
+    bool is_searched; /* ticks depend on ANY_OBJECT of it */
+    enum { ABSENCE_UNEXPLAINED, KIND_IS_MISSING, KIND_IS_FORBIDDEN } absence;
     uint32_t refusals; /* in a row, of an optional kind that does not yet count as absent */
     uint32_t list; /* ConfigMaps and Secrets: the number of its last list */
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
@@ -49,6 +51,8 @@ struct feed {
  * changed nothing is repeated only when the counter of an object that it read has changed.
  */
 #define CHANGE_PLACES 16384u
+/* A name whose counter moves with every object of a namespace, or of all if the namespace is "". */
+#define ANY_OBJECT "*"
 
 /*
  * Hashes of changed objects whose Canaries are yet to be woken. If the array overflows, regular
@@ -94,6 +98,11 @@ struct feed *feed_find(struct controller *o, const struct resource *r, bool meta
 struct feed *feed_find_optional(struct controller *o, const struct resource *r);
 struct feed *feed_start(struct controller *o, const struct resource *r, bool metadata_only,
                         feed_on_change *on_change);
+/*
+ * Is an optional kind absent although the cluster has it, because a permission is missing? This
+ * asks the API server once.
+ */
+bool feed_is_forbidden(struct feed *f);
 /* Wait until the first list of this kind is complete. False if the list is unavailable for now. */
 bool feed_is_usable(struct feed *f);
 /* May the changes that arrive now be old, because the watch is failing or has just recovered? */

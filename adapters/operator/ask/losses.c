@@ -1,0 +1,199 @@
+#include "adapters/operator/ask/losses.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/operator/ask/perform.h"
+#include "adapters/router/reach.h"
+#include "adapters/router/takeover.h"
+
+enum { LIST_WAIT_MS = 30000 };
+
+/* ---- reading ---- */
+
+/*
+ * Wait a limited time for the first list of `f`. A new Canary also waits while the list fails,
+ * because it cannot stop later.
+ */
+static void await_list(const struct loss_search *s, struct feed *f)
+{
+    const int64_t until_ms = op_now_ms(f->op) + LIST_WAIT_MS;
+
+    while (!f->listed && !f->absent && !f->ended && (s->is_new || !f->failing)) {
+        const int64_t rest_ms = until_ms - op_now_ms(f->op);
+
+        if (rest_ms <= 0 || cond_wait(f->op->o.tasks, &f->changed, rest_ms) != 0)
+            return;
+    }
+}
+
+struct feed *loss_search_feed(struct loss_search *s, const struct resource *kind)
+{
+    struct feed *f = or_abort(feed_find_optional(s->t->op, kind));
+    const char *dot = *kind->group != '\0' ? "." : "";
+
+    await_list(s, f);
+    if (f->listed && !f->absent)
+        return f;
+    f->awaited = true;
+    cluster_depend(s->t, f, "", "");
+    if (feed_is_forbidden(f))
+        losses_add(&s->found, LOSS_UNKNOWN, "PermissionMissing",
+                   "the operator may not list and watch %s%s%s, so it cannot tell whether they "
+                   "apply to the primary: grant that permission, as the chart does",
+                   kind->plural, dot, kind->group);
+    else if (!f->absent && s->is_new)
+        losses_add(&s->found, LOSS_UNKNOWN, "ListFailed",
+                   "%s%s%s could not be listed before the takeover", kind->plural, dot,
+                   kind->group);
+    s->is_incomplete |= !f->absent;
+    return NULL;
+}
+
+cJSON *loss_search_list(struct loss_search *s, const struct resource *kind, const char *ns)
+{
+    struct feed *f = loss_search_feed(s, kind);
+    cJSON *list = build_list(NULL);
+    const struct kube_entry *entry;
+
+    if (f == NULL)
+        return list;
+    f->is_searched = true;
+    cluster_depend(s->t, f, ns ? ns : "", ANY_OBJECT);
+    for (size_t i = ns ? kube_cache_place(f->cache, ns, "") : 0;
+         (entry = kube_cache_at(f->cache, i)) && (ns == NULL || strcmp(entry->ns, ns) == 0); i++)
+        build_append(list, build_own(kube_cache_read(f->cache, entry->ns, entry->name)));
+    return list;
+}
+
+/* ---- the rules of adapters/router ---- */
+
+/* The inputs of those rules. Do not copy this struct, since its parts point to each other. */
+struct takeover_inputs {
+    struct op_tick *t;
+    struct requests requests;
+    struct feed *route_feed;
+    cJSON *target, *routes;
+    struct takeover takeover;
+};
+
+static void add_routes(void *inputs, const char *key)
+{
+    const struct takeover_inputs *in = inputs;
+
+    neighbours_find(in->t, in->route_feed, key, "", in->routes);
+}
+
+static void read_routes(struct takeover_inputs *in, const struct resource *kind)
+{
+    struct op_tick *t = in->t;
+    const char *apex = t->decoded->objects.apex;
+    cJSON *own = reach_of_canary(t->decoded, kind, t->job->ns);
+    char *full_name = build_text("%s.%s", apex, t->job->ns);
+    cJSON *route = NULL;
+
+    in->route_feed = feed_find(t->op, kind, false, NULL);
+    if (in->route_feed != NULL && feed_is_usable(in->route_feed)) {
+        reach_name(own, apex);
+        reach_service_keys(own, add_routes, in);
+        reach_keys(own, add_routes, in);
+        if (cluster_peek(t, kind, t->job->ns, apex, &route, NULL) == 0)
+            build_set(in->routes, full_name, build_own(route));
+    }
+    json_free(own);
+    free(full_name);
+}
+
+static cJSON *list_objects(void *search, const struct resource *kind, const char *ns)
+{
+    return loss_search_list(search, kind, ns);
+}
+
+static void inputs_init(struct takeover_inputs *in, struct loss_search *s)
+{
+    struct op_tick *t = s->t;
+    const struct resource *kind = reach_resource(t->decoded, t->canary);
+
+    *in = (struct takeover_inputs){.t = t, .routes = build_object(NULL)};
+    requests_init(t, &in->requests);
+    in->requests.world.get = cluster_peek;
+    (void)cluster_peek(t, pods_kind(t), t->job->ns, t->spec->target_name, &in->target, NULL);
+    if (kind != NULL)
+        read_routes(in, kind);
+    in->takeover = (struct takeover){.request = &in->requests.router,
+                                     .target = in->target,
+                                     .primary = t->ask->primary,
+                                     .routes = in->routes,
+                                     .list = list_objects,
+                                     .self = s};
+}
+
+static void inputs_release(struct takeover_inputs *in)
+{
+    json_free(in->target);
+    json_free(in->routes);
+}
+
+static void find_route_losses(struct loss_search *s)
+{
+    struct takeover_inputs in;
+
+    inputs_init(&in, s);
+    takeover_find_losses(&in.takeover, &s->found);
+    inputs_release(&in);
+}
+
+bool application_serves_alone(struct op_tick *t)
+{
+    struct loss_search s = {.t = t, .is_new = true};
+    struct takeover_inputs in;
+    bool serves;
+
+    if (t->ask->metadata.has_primary)
+        return false;
+    inputs_init(&in, &s);
+    serves = takeover_serves_alone(&in.takeover);
+    inputs_release(&in);
+    losses_release(&s.found);
+    return serves;
+}
+
+/* ---- the search ---- */
+
+static void (*const finders[])(struct loss_search *s) = {
+    find_route_losses,
+};
+
+void loss_search_run(struct loss_search *s)
+{
+    const struct op_tick *t = s->t;
+
+    if (t->spec->in_place || t->ask->metadata.pod_spec == NULL)
+        return;
+    if (!s->is_new && t->ask->primary == NULL) {
+        s->is_incomplete = true;
+        return;
+    }
+    for (size_t i = 0; i < sizeof finders / sizeof *finders; i++)
+        finders[i](s);
+}
+
+int refuse_losses(struct op_tick *t, struct object_plan *plan)
+{
+    struct loss_search s = {.t = t, .is_new = true};
+    const char *stop;
+    int code = 0;
+
+    if (t->ask->metadata.has_primary)
+        return 0;
+    loss_search_run(&s);
+    stop = losses_first_stop(&s.found);
+    if (stop != NULL && application_serves_alone(t))
+        code = plan_fail(plan, -EEXIST, "%s", stop);
+    else if (s.found.count > 0)
+        routes_report_losses(t, &s.found);
+    losses_release(&s.found);
+    return code;
+}

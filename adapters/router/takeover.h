@@ -1,0 +1,38 @@
+/*
+ * adapters/router/takeover.h — what an application would lose to a Canary's route, and whether it
+ * serves without the Canary (base/losses.h).
+ *
+ * The operator answers the reads from its caches, and `render` from the user's files.
+ */
+#ifndef COALMINE_ROUTER_TAKEOVER_H
+#define COALMINE_ROUTER_TAKEOVER_H
+
+#include "adapters/base/losses.h"
+#include "adapters/router/router.h"
+
+struct takeover {
+    const struct router_request *request;
+    const cJSON *target;
+    const cJSON *primary; /* NULL if the Canary is new */
+    /*
+     * The routes of the Canary's kind, by NAME.NAMESPACE. These include at least the one with the
+     * Service's name, and those that lead to the Service.
+     */
+    const cJSON *routes;
+    /* List the objects of a kind in `ns`, or everywhere if that is NULL. The caller frees it. */
+    cJSON *(*list)(void *self, const struct resource *kind, const char *ns);
+    void *self;
+};
+
+/* Do pods with these labels match the Service's selector? True if it has no selector. */
+bool service_selects_labels(const cJSON *service, const cJSON *labels);
+/* Does the target want pods? The operator stops it once a primary serves. */
+bool takeover_target_serves(const cJSON *target);
+/*
+ * Does the application serve without the Canary? That needs the target's pods, a Service that
+ * selects them, and a route if the Canary's route is for a gateway.
+ */
+bool takeover_serves_alone(const struct takeover *t);
+void takeover_find_losses(const struct takeover *t, struct losses *found);
+
+#endif
