@@ -173,7 +173,7 @@ START_TEST(turning_it_off_waits_for_the_end_of_the_release)
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
     ck_assert_int_eq(replicas("podinfo-primary"), 10);
     ck_assert_str_eq(json_text(selector(), "app"), "podinfo-primary");
-    ck_assert_ptr_null(json_at(deployment("podinfo-primary", "metadata"), "annotations",
+    ck_assert_ptr_null(json_at(deployment("podinfo-primary", "metadata"), "labels",
                                "coalmine.dev/split", NULL));
 }
 END_TEST

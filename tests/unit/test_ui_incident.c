@@ -174,7 +174,7 @@ START_TEST(a_version_promoted_by_a_person_shows_no_earlier_check)
     ck_assert_pstr_eq(json_str(success_rate(), "verdict"), "pass");
     ck_assert_int_eq(json_int(success_rate(), "value", 0), 100);
     ck_assert(!json_bool(detail, "byPerson", false));
-    ck_assert(json_bool(json_get(detail, "earlier")->child, "byPerson", as_older_operator));
+    ck_assert(json_bool(json_get(detail, "earlier")->child, "byPerson", false));
 }
 END_TEST
 
