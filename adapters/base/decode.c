@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/utf8.h"
 
 /* The unit of UTF-16 at `s`. */
 static uint32_t unit_at(const char *s, bool big)
@@ -42,10 +43,11 @@ static bool from_utf16(struct arena *arena, const char **text, size_t *len, bool
 bool text_decode(struct arena *arena, const char **text, size_t *len)
 {
     const char *s = *text;
+    const size_t mark = utf8_bom_length(s, *len);
 
-    if (*len >= 3 && memcmp(s, "\xef\xbb\xbf", 3) == 0) {
-        *text += 3;
-        *len -= 3;
+    if (mark > 0) {
+        *text += mark;
+        *len -= mark;
         return true;
     }
     if (*len >= 2 && (memcmp(s, "\xff\xfe", 2) == 0 || memcmp(s, "\xfe\xff", 2) == 0)) {

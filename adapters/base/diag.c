@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/base/utf8.h"
 #include "adapters/base/words.h"
 
 #define EXCERPT_COLUMNS 120u /* of a source line shown at most */
@@ -123,14 +124,6 @@ static void put_string(FILE *out, const char *s)
     put_text(out, s, strlen(s));
 }
 
-static size_t next_char(const char *s, size_t i, size_t end)
-{
-    i++;
-    while (i < end && ((unsigned char)s[i] & 0xc0) == 0x80)
-        i++;
-    return i;
-}
-
 static bool find_line(const char *source, size_t len, uint32_t line, size_t *start, size_t *end)
 {
     size_t at = 0;
@@ -161,10 +154,10 @@ static void print_excerpt(FILE *out, const struct diag *d, const char *source, s
     if (d->col > EXCERPT_COLUMNS - 20)
         first = d->col - (EXCERPT_COLUMNS - 40);
     for (at = start; at < end && column < first; column++)
-        at = next_char(source, at, end);
+        at += utf8_skip(source + at, end - at, 1);
     start = at;
     for (stop = start; stop < end && column < first + EXCERPT_COLUMNS; column++)
-        stop = next_char(source, stop, end);
+        stop += utf8_skip(source + stop, end - stop, 1);
     fprintf(out, "%5u | ", d->line);
     put_text(out, source + start, stop - start);
     fputs("\n", out);
@@ -174,7 +167,7 @@ static void print_excerpt(FILE *out, const struct diag *d, const char *source, s
     column = first;
     for (at = start; at < stop && column < d->col; column++) {
         fputc(source[at] == '\t' ? '\t' : ' ', out);
-        at = next_char(source, at, stop);
+        at += utf8_skip(source + at, stop - at, 1);
     }
     if (color)
         fputs(severity_color(d->severity), out);

@@ -1,6 +1,7 @@
 /* Reading for what one object must not spoil for the others of a list. */
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/json.h"
 #include "engine/num.h"
 
@@ -12,13 +13,9 @@ static int32_t unicode_escape(const char *s, size_t len)
     if (len < 6 || s[0] != '\\' || s[1] != 'u')
         return -1;
     for (size_t i = 2; i < 6; i++) {
-        const char *digits = "0123456789abcdef", *d;
-        char c = s[i] >= 'A' && s[i] <= 'F' ? (char)(s[i] - 'A' + 'a') : s[i];
-
-        d = c ? strchr(digits, c) : NULL;
-        if (d == NULL)
+        if (hex_digit(s[i]) < 0)
             return -1;
-        v = v * 16 + (int32_t)(d - digits);
+        v = v * 16 + hex_digit(s[i]);
     }
     return v;
 }

@@ -9,6 +9,13 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/gotext.h"
 
+const char *url_after_scheme(const char *text)
+{
+    const char *mark = strstr(text, "://");
+
+    return mark ? mark + strlen("://") : NULL;
+}
+
 /* `invalid URL escape "%zz"` for the first bad escape of `s`, or NULL. */
 static const char *find_bad_escape(struct arena *arena, const char *s, size_t len)
 {

@@ -24,6 +24,11 @@ struct url {
     const char *fault;    /* after -EINVAL: the reason alone, without the URL */
 };
 
+/*
+ * Return what follows the first "://" of a text, or NULL. It serves texts that url_parse() would
+ * refuse, such as commands and addresses with placeholders.
+ */
+const char *url_after_scheme(const char *text);
 /* Returns 0, or -EINVAL with *reterr: `parse "%zz": invalid URL escape "%zz"`; -ENOMEM. */
 int url_parse(struct arena *arena, const char *text, struct url *ret_url, const char **reterr);
 /* The URL as Go prints it; with `redact`, a password shows as xxxxx. */

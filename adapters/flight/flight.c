@@ -20,6 +20,7 @@
 #include "adapters/flight/seal.h"
 #include "adapters/flight/upgrade.h"
 #include "adapters/store/sql.h"
+#include "sim/array.h"
 
 #define BYTES_MAX ((size_t)256 << 20)
 #define WAITING_MAX ((size_t)16 << 20)
@@ -530,16 +531,9 @@ void flight_step(struct flight_tick *t, const char *notes, const char *ask, cons
 {
     if (t == NULL)
         return;
-    if (t->step_count == t->step_cap) {
-        size_t cap = t->step_cap ? t->step_cap * 2 : 32;
-        size_t *steps = realloc(t->steps, 3 * cap * sizeof(*steps));
-
-        if (steps == NULL) {
-            t->failed = true;
-            return;
-        }
-        t->steps = steps;
-        t->step_cap = cap;
+    if (!RESERVE(t->steps, t->step_cap, 3 * (t->step_count + 1))) {
+        t->failed = true;
+        return;
     }
     t->steps[3 * t->step_count] = keep(t, notes);
     t->steps[3 * t->step_count + 1] = keep(t, ask);

@@ -5,6 +5,7 @@
 #include "adapters/base/event_text.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/json_node.h"
+#include "adapters/base/url.h"
 #include "adapters/base/words.h"
 #include "adapters/http/url_text.h"
 #include "adapters/manifest/annotations.h"
@@ -50,8 +51,8 @@ void withhold_routing_tokens(cJSON *canary)
  */
 static void withhold_url(cJSON *url)
 {
-    const char *text = url->valuestring, *scheme_end = strstr(text, "://");
-    const char *host = scheme_end ? scheme_end + 3 : "", *path = host + strcspn(host, "/?#\\");
+    const char *text = url->valuestring, *after = url_after_scheme(text);
+    const char *host = after ? after : "", *path = host + strcspn(host, "/?#\\");
     const bool is_gate = strcmp(path, GATE_PATH) == 0;
     struct strbuf plain = STRBUF_INIT, shown = STRBUF_INIT;
 

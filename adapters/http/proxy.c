@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/url.h"
 #include "adapters/http/http.h"
 
 #define HOST_MAX 256u
@@ -63,12 +64,11 @@ static bool read_place(const char *text, size_t len, struct place *p)
 
 static bool read_url(const char *url, bool *ret_https, struct place *p)
 {
-    const char *host = strstr(url, "://"), *end, *at;
+    const char *host = url_after_scheme(url), *end, *at;
 
     *ret_https = strncasecmp(url, "https:", 6) == 0;
     if (!host)
         return false;
-    host += 3;
     end = host + strcspn(host, "/?#");
     for (at = end; at > host && at[-1] != '@'; at--)
         ;

@@ -1,5 +1,6 @@
 #include "tools/argo/convert_text.h"
 
+#include "adapters/base/utf8.h"
 #include "adapters/yaml/lines.h"
 #include "adapters/yaml/yaml_edit.h"
 #include "adapters/yaml/yaml_out.h"
@@ -23,8 +24,7 @@ const char *argo_document_text(struct arena *arena, const struct document *doc,
     struct strbuf b = STRBUF_INIT;
     const char *text;
 
-    if (doc->source_len >= 3 && memcmp(from, "\xef\xbb\xbf", 3) == 0)
-        from += 3;
+    from += utf8_bom_length(from, doc->source_len);
     if (mark->source != doc->source || mark->number > doc->root->line)
         *mark = (struct argo_bookmark){doc->source, from, from, 1};
     for (; mark->number < doc->root->line && mark->line < end; mark->number++) {

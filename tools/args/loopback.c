@@ -26,7 +26,7 @@ static bool is_loopback_host(const char *host, size_t len)
 /* Return the port of a URL on loopback, or 0 for any other. */
 static uint16_t loopback_port_of(const char *text, struct arena *arena)
 {
-    const char *whole = strstr(text, "://") ? text : arena_printf(arena, "http://%s", text);
+    const char *whole = url_after_scheme(text) ? text : arena_printf(arena, "http://%s", text);
     const char *why, *colon;
     struct url url;
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/resource.h"
+#include "adapters/base/utf8.h"
 #include "adapters/yaml/lines.h"
 #include "tools/convert/convert.h"
 #include "tools/scenario/read/objects.h"
@@ -31,15 +32,9 @@ static const char *line_after(const struct copying *x, const char *at)
  */
 static const char *seek(struct copying *x, uint32_t line, uint32_t col)
 {
-    const char *at;
-
     for (; x->number < line && x->line < x->end; x->number++)
         x->line = line_after(x, x->line);
-    for (at = x->line; col > 1 && at < x->end; col--)
-        do
-            at++;
-        while (at < x->end && ((unsigned char)*at & 0xC0) == 0x80);
-    return at;
+    return x->line + utf8_skip(x->line, (size_t)(x->end - x->line), col > 0 ? col - 1 : 0);
 }
 
 /*

@@ -6,6 +6,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/url.h"
 #include "adapters/base/words.h"
 #include "adapters/operator/stored.h"
 #include "adapters/yaml/node.h"
@@ -50,8 +51,7 @@ static void add_value(struct strbuf *out, const cJSON *value)
 /* Check whether a text has a URL with a user, a path or a query. Each can be a credential. */
 static bool may_hold_credential(const char *text)
 {
-    for (const char *at = strstr(text, "://"); at; at = strstr(at, "://")) {
-        at += strlen("://");
+    for (const char *at = url_after_scheme(text); at; at = url_after_scheme(at)) {
         at += strcspn(at, "@/?# \n");
         if (*at && strchr("@/?#", *at))
             return true;

@@ -5,6 +5,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/url.h"
 #include "adapters/base/words.h"
 #include "engine/hash.h"
 #include "sim/array.h"
@@ -165,7 +166,7 @@ static const char *public_message(const struct kept_finding *f)
     const struct check_rule *rule = &check_rules[f->rule];
     const bool quotes_hook_metadata = rule->group == GROUP_SCHEMA && strstr(f->path, "].metadata");
 
-    if (contains_one_of(f->path, fields) || quotes_hook_metadata || strstr(f->what, "://"))
+    if (contains_one_of(f->path, fields) || quotes_hook_metadata || url_after_scheme(f->what))
         return rule->title;
     return f->what;
 }

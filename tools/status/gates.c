@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/url.h"
 #include "adapters/base/words.h"
 #include "adapters/operator/stored.h"
 #include "tools/status/actions.h"
@@ -16,13 +17,12 @@
 bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_place *ret_place)
 {
     const char *scheme = strncmp(hook->url, "https://", 8) == 0 ? "https" : "http";
-    const char *host = strstr(hook->url, "://"), *end, *dot, *ns_end, *port;
+    const char *host = url_after_scheme(hook->url), *end, *dot, *ns_end, *port;
     int port_len;
 
     if (!host || (hook->type != HOOK_CONFIRM_ROLLOUT && hook->type != HOOK_CONFIRM_PROMOTION &&
                   hook->type != HOOK_CONFIRM_TRAFFIC_INCREASE))
         return false;
-    host += 3;
     end = host + strcspn(host, "/:");
     dot = memchr(host, '.', (size_t)(end - host));
     port = *end == ':' ? end + 1 : strcmp(scheme, "http") == 0 ? "80" : "443";
@@ -45,7 +45,7 @@ bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_pl
 
 bool gate_has_token(struct arena *arena, const struct hook_spec *hook)
 {
-    const char *scheme_end = strstr(hook->url, "://"), *host = scheme_end ? scheme_end + 3 : "";
+    const char *after = url_after_scheme(hook->url), *host = after ? after : "";
     const char *at = memchr(host, '@', strcspn(host, "/"));
     struct hook_spec plain = *hook;
     struct gate_place unused;

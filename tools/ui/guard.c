@@ -3,6 +3,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "adapters/base/url.h"
+
 /* Return the length of `host` without its port, or 0 if it is not of the form NAME[:PORT]. */
 static size_t name_length(const char *host)
 {
@@ -53,11 +55,12 @@ static bool is_key(const char *key, const char *given)
 static bool is_own_origin(const struct server_call *call)
 {
     const char *origin = call_header(call, "Origin"), *site = call_header(call, "Sec-Fetch-Site");
-    const char *host = call_header(call, "Host"), *slashes = origin ? strstr(origin, "://") : NULL;
+    const char *host = call_header(call, "Host"),
+               *sender = origin ? url_after_scheme(origin) : NULL;
 
     if (site && strcmp(site, "same-origin") != 0)
         return false;
-    return !origin || (slashes && host && strcasecmp(slashes + 3, host) == 0);
+    return !origin || (sender && host && strcasecmp(sender, host) == 0);
 }
 
 static bool is_json(const char *type)

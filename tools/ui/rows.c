@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/array.h"
+
 /*
  * Compare a row with a namespace and then a name, like strcmp. A watch lists in that order, so most
  * rows are appended.
@@ -68,21 +70,6 @@ void rows_forget(struct ui_rows *r, const char *ns, const char *name, size_t nam
     memmove(&r->items[place], &r->items[place + 1], (r->count - place) * sizeof *r->items);
 }
 
-static bool make_room(struct ui_rows *r)
-{
-    size_t cap = r->cap ? r->cap * 2 : 64;
-    struct row_text *items;
-
-    if (r->count < r->cap)
-        return true;
-    items = realloc(r->items, cap * sizeof *items);
-    if (!items)
-        return false;
-    r->items = items;
-    r->cap = cap;
-    return true;
-}
-
 const struct strbuf *rows_cache_put(struct ui_rows *r, const char *ns, const char *name,
                                     struct strbuf *json, int64_t until_ms)
 {
@@ -95,7 +82,7 @@ const struct strbuf *rows_cache_put(struct ui_rows *r, const char *ns, const cha
     strbuf_release(json);
     r->computed++;
     rows_forget(r, ns, name, strlen(name));
-    if (!t.ns || !t.name || !t.json.data || !make_room(r)) {
+    if (!t.ns || !t.name || !t.json.data || !RESERVE(r->items, r->cap, r->count + 1)) {
         release(&t);
         return NULL;
     }

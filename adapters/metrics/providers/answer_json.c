@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/gotext.h"
 #include "adapters/base/json_scan.h"
 #include "engine/num.h"
@@ -40,18 +41,13 @@ static const char *syntax_error(struct arena *arena, const struct json_scanner *
     const char *text;
     struct strbuf b = STRBUF_INIT, q = STRBUF_INIT;
     unsigned char c;
-    char rune[3] = "";
+    char rune[4] = "";
 
     if (s->at == s->end && !no_blank_may_stand(s->failed))
         return "unexpected end of JSON input";
     c = s->at < s->end ? (unsigned char)*s->at : ' ';
-    if (c < 0x80) { /* Go shows the byte as the character of that number */
-        rune[0] = (char)c;
-    } else {
-        rune[0] = (char)(0xc0 | c >> 6);
-        rune[1] = (char)(0x80 | (c & 0x3f));
-    }
-    go_quote(&q, rune, c < 0x80 ? 1 : 2);
+    /* Go shows the byte as the character of that number. */
+    go_quote(&q, rune, (size_t)(utf8_put(rune, c) - rune));
     strbuf_adds(&b, "invalid character ");
     if (c == '\'')
         strbuf_adds(&b, "'\\''");

@@ -7,6 +7,7 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/base/url.h"
+#include "adapters/base/utf8.h"
 #include "engine/num.h"
 #include "engine/text.h"
 
@@ -267,19 +268,7 @@ static void pad(const struct verb *v, const char *s, size_t len, struct strbuf *
 /* %s and %v of a string, with its precision in characters */
 static void print_string(const struct verb *v, struct span s, struct strbuf *b)
 {
-    size_t keep = 0, chars = 0;
-
-    if (!v->has_precision) {
-        keep = s.len;
-    } else {
-        while (keep < s.len &&
-               (chars < v->precision || ((unsigned char)s.s[keep] & 0xc0) == 0x80)) {
-            if (((unsigned char)s.s[keep] & 0xc0) != 0x80)
-                chars++;
-            keep++;
-        }
-    }
-    pad(v, s.s, keep, b);
+    pad(v, s.s, v->has_precision ? utf8_skip(s.s, s.len, v->precision) : s.len, b);
 }
 
 static void print_integer(const struct verb *v, int64_t value, struct strbuf *b)

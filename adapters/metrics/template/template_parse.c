@@ -1,5 +1,6 @@
 /* adapters/metrics/template/template_parse.c — tokens of a query template to its tree, with Go's error
  * texts. */
+#include "adapters/base/utf8.h"
 #include "adapters/metrics/template/template_int.h"
 
 #include <errno.h>
@@ -40,7 +41,7 @@ void template_locate(const char *text, size_t len, size_t offset, uint32_t *ret_
         if (text[i] == '\n') {
             line++;
             col = 1;
-        } else if (((unsigned char)text[i] & 0xc0) != 0x80) {
+        } else if (!utf8_is_tail(text[i])) {
             col++;
         }
     }
@@ -91,14 +92,7 @@ static void print_token(const struct token *t, struct strbuf *out)
     } else if (t->type > TOKEN_KEYWORD) {
         strbuf_addf(out, "<%.*s>", (int)t->text.len, t->text.s);
     } else if (t->text.len > 10) {
-        size_t cut = 0;
-
-        for (int chars = 0; chars < 10 && cut < t->text.len; chars++) {
-            cut++;
-            while (cut < t->text.len && ((unsigned char)t->text.s[cut] & 0xc0) == 0x80)
-                cut++;
-        }
-        go_quote(out, t->text.s, cut);
+        go_quote(out, t->text.s, utf8_skip(t->text.s, t->text.len, 10));
         strbuf_adds(out, "...");
     } else {
         go_quote(out, t->text.s, t->text.len);

@@ -9,6 +9,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/base/tick.h"
+#include "sim/array.h"
 
 /* What the API server last answered about a ConfigMap or Secret. */
 struct config_memo {
@@ -72,28 +73,14 @@ static void memo_release(struct config_memo *m)
     free(m->version);
 }
 
-static bool make_room(struct cluster *c)
-{
-    const size_t cap = c->memo_cap ? c->memo_cap * 2 : 8;
-    struct config_memo *memos;
-
-    if (c->memo_count < c->memo_cap)
-        return true;
-    memos = realloc(c->memos, cap * sizeof(*memos));
-    if (memos == NULL)
-        return false;
-    c->memos = memos;
-    c->memo_cap = cap;
-    return true;
-}
-
 static struct config_memo *memo_add(const struct feed *f, const char *ns, const char *name)
 {
     struct config_memo memo = {.kind = f->resource, .ns = strdup(ns), .name = strdup(name)};
     struct cluster *c = &f->op->cluster;
     const size_t at = memo_place(f, ns, name);
 
-    if (memo.ns == NULL || memo.name == NULL || !make_room(c)) {
+    if (memo.ns == NULL || memo.name == NULL ||
+        !RESERVE(c->memos, c->memo_cap, c->memo_count + 1)) {
         memo_release(&memo);
         return NULL;
     }

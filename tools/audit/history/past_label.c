@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/url.h"
 #include "adapters/base/words.h"
 #include "adapters/http/url_text.h"
 #include "engine/hash.h"
@@ -11,7 +12,7 @@
 
 const char *past_name_server(struct arena *arena, const char *url)
 {
-    const char *host = strstr(url, "://"), *path = host ? strchr(host + 3, '/') : NULL, *name;
+    const char *host = url_after_scheme(url), *path = host ? strchr(host, '/') : NULL, *name;
     struct strbuf text = STRBUF_INIT;
 
     url_text_add(&text, url, path ? (size_t)(path - url) : strlen(url));

@@ -1,6 +1,7 @@
 /* What a metric makes of its answers: CM903, CM906, CM908, CM914, CM917 and CM919. */
 #include <math.h>
 
+#include "adapters/base/url.h"
 #include "tools/argo/condition_syntax.h"
 #include "tools/check/argo/argo.h"
 #include "adapters/metrics/promql/promql_lint.h"
@@ -251,8 +252,8 @@ static void address(struct check *c, const struct argo_analysis *a, const struct
 {
     const char *field = strcmp(m->provider, "web") == 0 ? "url" : "address";
     const char *url = argo_fill(check_scratch(c), a, node_get(m->settings, field));
-    const char *slashes = strstr(url, "://");
-    const bool has_host = slashes && slashes > url && slashes[3] != '\0' && slashes[3] != '/';
+    const char *host = url_after_scheme(url);
+    const bool has_host = host && host > url + 3 && *host != '\0' && *host != '/';
 
     if (*url && !has_host && !argo_has_variable(url) &&
         argo_find_word("prometheus graphite web", m->provider))

@@ -98,12 +98,11 @@ bool check_hook_timeout(const struct hook_spec *h, int64_t *ret_ms)
 /* Check whether the host or port has a placeholder, such as $PORT, __PORT__, {host} or @HOST@. */
 static bool has_placeholder(const char *url)
 {
-    const char *host = strstr(url, "://");
+    const char *host = url_after_scheme(url);
     size_t len, ats = 0;
 
     if (!host)
         return false;
-    host += strlen("://");
     len = strcspn(host, "/?");
     for (size_t i = 0; i < len; i++) {
         ats += host[i] == '@';
@@ -134,8 +133,8 @@ const char *check_url_problem(struct check *c, const char *url)
         return "contains a blank or control character";
     rc = url_parse(check_scratch(c), url, &u, &unused);
     if (!is_same_text(u.scheme, "http") && !is_same_text(u.scheme, "https"))
-        return strstr(url, "://") ? "is neither http:// nor https://"
-                                  : "has no scheme: it must start with http:// or https://";
+        return url_after_scheme(url) ? "is neither http:// nor https://"
+                                     : "has no scheme: it must start with http:// or https://";
     if (has_placeholder(url))
         return NULL;
     if (rc != 0)
@@ -149,8 +148,8 @@ const char *check_url_problem(struct check *c, const char *url)
 
 struct shown_url check_url_shown(const char *url)
 {
-    const char *scheme_end = strstr(url, "://"), *at = strrchr(url, '@');
-    const int kept = scheme_end && at && scheme_end < at ? (int)(scheme_end + 3 - url) : 0;
+    const char *host = url_after_scheme(url), *at = strrchr(url, '@');
+    const int kept = host && at && host <= at ? (int)(host - url) : 0;
     struct shown_url shown;
 
     (void)snprintf(shown.text, sizeof shown.text, "%.*s%s%s", kept, url, at ? "(secret)" : "",

@@ -1,6 +1,7 @@
 /* Whom the hooks talk to, and what that one can answer: CM514 to CM519, CM521, CM522, CM524. */
 #include <string.h>
 
+#include "adapters/base/url.h"
 #include "adapters/manifest/ports.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
@@ -19,9 +20,9 @@ struct call {
 
 static const char *host_of(const char *url)
 {
-    const char *scheme = strstr(url, "://");
+    const char *host = url_after_scheme(url);
 
-    return scheme ? scheme + 3 : url;
+    return host ? host : url;
 }
 
 static bool contains(const char *s, size_t len, const char *word)

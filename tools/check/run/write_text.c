@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/base/utf8.h"
 #include "tools/check/internal.h"
 #include "engine/hash.h"
 
@@ -20,7 +21,7 @@ static const char *const severity_names[] = {"error", "warning", "info"};
 static size_t next_character(const char *s, size_t at)
 {
     at++;
-    while (((unsigned char)s[at] & 0xC0) == 0x80)
+    while (utf8_is_tail(s[at]))
         at++;
     return at;
 }

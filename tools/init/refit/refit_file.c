@@ -6,6 +6,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/utf8.h"
 #include "adapters/base/words.h"
 #include "adapters/yaml/lines.h"
 #include "adapters/yaml/yaml_edit.h"
@@ -77,7 +78,8 @@ static const char *as_document(const struct file *f, struct lines l, size_t inde
     struct strbuf text = STRBUF_INIT;
     const char *copy;
 
-    for (const char *at = l.from + strspn(l.from, "\xef\xbb\xbf"); at < l.to; at = next_line(at)) {
+    for (const char *at = l.from + utf8_bom_length(l.from, (size_t)(l.to - l.from)); at < l.to;
+         at = next_line(at)) {
         const size_t lead = strspn(at, " -");
         const char *rest = at + (lead < indent || is_marker(at) ? lead : indent);
         const int len = (int)strcspn(rest, "\r\n");
