@@ -16,7 +16,20 @@ C
 printf 'int t(void) { return (int)time(0); }\nvoid *m(void) { return malloc(1); }\n' >"$dir/sim/b.c"
 printf 'void c(void) { clock_gettime(0, 0); }\n' >"$dir/adapters/base/clock.c"
 printf 'void c(void) { clock_gettime(0, 0); }\n' >"$dir/adapters/base/other.c"
-want='adapters/base/other.c:1: clock_gettime is banned, use struct clock
+cat >"$dir/adapters/base/copies.c" <<'C'
+void *a(void *p) { return realloc(p, 8); }
+int b(char c) { return (c & 0xC0) == 0x80; }
+char *c(char *s) { return strstr(s, "://"); }
+int d(int x) { return x & 0xc000; } /* not "://", nor & 0xc0 */
+const char *e = "http://example.org";
+C
+sed -n 1p "$dir/adapters/base/copies.c" >"$dir/sim/array.c"
+sed -n 2p "$dir/adapters/base/copies.c" >"$dir/adapters/base/utf8.h"
+sed -n 3p "$dir/adapters/base/copies.c" >"$dir/adapters/base/url.c"
+want='adapters/base/copies.c:1: realloc is banned, use RESERVE of sim/array.h
+adapters/base/copies.c:2: & 0xc0 is banned, use adapters/base/utf8.h
+adapters/base/copies.c:3: "://" is banned, use url_parse or url_after_scheme
+adapters/base/other.c:1: clock_gettime is banned, use struct clock
 engine/a.c:3: strtod is banned, use num_parse
 engine/a.c:6: malloc is banned, use memory of the caller
 sim/b.c:1: time is banned, use the time of the event'
