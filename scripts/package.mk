@@ -27,7 +27,7 @@ ARCHES    ?= amd64 arm64 armhf
 RELEASE   ?= $(BUILD)/release
 PACK       = $(BUILD)/package
 PACK_CFLAGS = -O2 -fno-omit-frame-pointer -fstack-protector-strong -D_FORTIFY_SOURCE=2 -D_FILE_OFFSET_BITS=64
-LIBRARIES := ca-certificates libc6-dev libcjson-dev libcurl4-openssl-dev libmicrohttpd-dev libnghttp2-dev libsqlite3-dev libssl-dev libyaml-dev libzstd-dev tzdata
+LIBRARIES := ca-certificates libc6-dev libcjson-dev libcurl4-openssl-dev libmicrohttpd-dev libnghttp2-dev libsqlite3-dev libssl-dev libutf8proc-dev libyaml-dev libzstd-dev tzdata
 triplet_amd64 := x86_64-linux-gnu
 triplet_arm64 := aarch64-linux-gnu
 triplet_armhf := arm-linux-gnueabihf
@@ -94,7 +94,7 @@ image: packages
 
 # The load tester's image has what hooks call besides: Go builds some of it
 HOOK_PACKAGES := bash bats ca-certificates coreutils curl dash findutils grep jq mawk netbase sed tzdata wrk \
-    libcjson1 libcurl4 libmicrohttpd12 libsqlite3-0 libssl3 libyaml-0-2 libzstd1
+    libcjson1 libcurl4 libmicrohttpd12 libsqlite3-0 libssl3 libutf8proc-dev libyaml-0-2 libzstd1
 # Most of the time goes into these; name fewer for a smaller image.
 HOOK_TOOLS ?= ghz grpc_health_probe helm hey kubectl
 .PHONY: image-loadtester

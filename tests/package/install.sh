@@ -52,6 +52,12 @@ if [ -f ui/dist/index.html ]; then # the program has the page, and so parts of o
     done < <(jq -r '.dependencies | keys[] | select(. != "esbuild")' ui/package.json)
 fi
 
+# Debian 12 and 13 name the shared utf8proc differently, so one package for both must contain it, and pass its licence on.
+if [ -f /usr/share/doc/libutf8proc-dev/copyright ]; then
+    readelf -d "$coalmine" | grep utf8proc && fail "the program needs the shared utf8proc"
+    grep -q 'Public Software Group' "$prefix/share/doc/coalmine/utf8proc-licence.txt" || fail "the licence of utf8proc is not installed"
+fi
+
 sed 's,^metadata:,&\n  annotations: {coalmine.dev/window: Mon-Thu 9-16 Europe/Berlin},' docs/checks/base.yaml >"$work/window.yaml"
 TZDIR=$work/none "$coalmine" check "$work/window.yaml" 2>&1 | grep -q 'no time-zone database' || fail "a missing tzdata is not named"
 
