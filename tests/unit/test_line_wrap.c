@@ -51,6 +51,13 @@ static const struct {
     {"an excerpt is cut",
      "  14 | stepWeights: [10, 20, 30, 40, 50, 60, 70]",
      "  14 | stepWeights: [10, 20, 30, 40, 50…"},
+    {"a wide character takes two columns, and is not cut in two",
+     "  14 | note: 日本語日本語日本語日本語日本語日本語",
+     "  14 | note: 日本語日本語日本語日本語日…"},
+    {"a combining accent takes no room",
+     "cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 next",
+     "cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301 cafe\u0301\n"
+     "  next"},
 };
 /* clang-format on */
 

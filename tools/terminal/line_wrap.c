@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/terminal.h"
+#include "adapters/base/utf8.h"
 #include "adapters/base/words.h"
 
 #define ROOM_MIN 30u /* for text beside an indent */
@@ -208,7 +209,7 @@ static void add_cut(struct strbuf *out, const char *line, size_t columns)
 
     while (terminal_text_width(line, len + 1) < columns)
         len++;
-    strbuf_add(out, line, len);
+    strbuf_add(out, line, utf8_cut(line, len));
     strbuf_adds(out, strchr(line, '\033') ? "…\033[0m" : "…");
 }
 
