@@ -135,6 +135,36 @@ START_TEST(shortest_digits_read_back_and_no_shorter_ones_do)
 }
 END_TEST
 
+/* clang-format off */
+static const struct {
+    const char *text;
+    double value;
+} numbers[] = {
+    {"99.94", 99.94}, {"-.5", -0.5}, {"+5.", 5}, {"1.5E3", 1500}, {"12.5e-1", 1.25}, {"1e2", 100},
+    {"0.30000000000000004", 0.1 + 0.2}, {"1.0e-99999999999999999999", 0},
+};
+static const char *const no_numbers[] = {
+    "", ".", "-", "1,5", " 1", "1 ", "0x10", "nan(1)", "1.5e", "1.5e+", ".e5", "1.2.3", "1e5.3", "inf.",
+};
+/* clang-format on */
+
+START_TEST(a_decimal_number_is_read)
+{
+    double value = -1;
+
+    ck_assert(num_parse(numbers[_i].text, strlen(numbers[_i].text), &value));
+    ck_assert_msg(value == numbers[_i].value, "%s: %g", numbers[_i].text, value);
+}
+END_TEST
+
+START_TEST(other_texts_are_no_numbers)
+{
+    double value;
+
+    ck_assert_msg(!num_parse(no_numbers[_i], strlen(no_numbers[_i]), &value), "%s", no_numbers[_i]);
+}
+END_TEST
+
 START_TEST(bytes_beyond_ascii_are_numbers_in_the_error_of_a_duration)
 {
     static const char in[] = "+\xce\xbcs\n\"";
@@ -184,6 +214,8 @@ END_TEST
 static const struct test tests[] = {
     TEST(every_recorded_format_is_reproduced),
     TEST(shortest_digits_read_back_and_no_shorter_ones_do),
+    TEST_EACH(a_decimal_number_is_read, numbers),
+    TEST_EACH(other_texts_are_no_numbers, no_numbers),
     TEST(bytes_beyond_ascii_are_numbers_in_the_error_of_a_duration),
     TEST(text_is_cut_at_the_end_of_its_buffer),
     TEST(a_duration_for_people_has_no_part_that_is_zero),

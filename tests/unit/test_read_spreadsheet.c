@@ -322,6 +322,24 @@ START_TEST(a_column_is_found_by_the_name_that_the_user_gives)
 }
 END_TEST
 
+START_TEST(a_refused_table_that_is_not_utf8_says_so_first)
+{
+    static const char text[] = "time;gepr\xfc"
+                               "ft\n0;99,5\n60;98\n";
+    struct arena *arena = arena_new(0);
+    struct table_form form = times;
+    struct table_error error = {0};
+    struct table t = {0};
+
+    ck_assert_int_eq(table_read(&t, arena, &form, text, sizeof(text) - 1, &error), 0);
+    table_release(&t);
+    form.column = "geprüft";
+    ck_assert_int_eq(table_read(&t, arena, &form, text, sizeof(text) - 1, &error), -EINVAL);
+    ck_assert_msg(strstr(error.what, "the file is not UTF-8") == error.what, "%s", error.what);
+    arena_free(arena);
+}
+END_TEST
+
 /* With a mark and without, either order of bytes; the last text holds a character of two units. */
 START_TEST(a_table_that_is_too_long_is_refused_at_its_first_row_too_many)
 {
@@ -413,6 +431,7 @@ static const struct test tests[] = {
     TEST_TIMES(dates_that_only_fall_are_turned_round, 6),
     TEST(late_seconds_are_no_dates),
     TEST(a_column_is_found_by_the_name_that_the_user_gives),
+    TEST(a_refused_table_that_is_not_utf8_says_so_first),
     TEST_TIMES(a_table_that_is_too_long_is_refused_at_its_first_row_too_many, 3),
     TEST(utf16_becomes_utf8),
     TEST(whole_milliseconds_are_no_dates),
