@@ -24,7 +24,8 @@ enum { CRD_CANARY, CRD_METRIC_TEMPLATE, CRD_ALERT_PROVIDER, CRD_METADATA, CRD_CO
 
 struct baseline_entry {
     uint64_t hash;
-    uint32_t count;
+    uint32_t count; /* how many more findings it covers */
+    const char *file, *id, *what;
 };
 
 struct check {

@@ -161,6 +161,10 @@ static void print_results(struct check *c, const struct args *args, enum check_f
         check_summary(c, &out);
         fprintf(format == FORMAT_TEXT || format == FORMAT_GITHUB ? stdout : stderr, "%s\n",
                 strbuf_str(&out));
+        fflush(stdout);
+        strbuf_clear(&out);
+        check_baseline_changes(c, &out);
+        fputs(strbuf_str(&out), stderr);
     }
     strbuf_release(&out);
 }
