@@ -50,6 +50,12 @@
 #   audit-0.18.1.db          the audit of 0.17.3
 # Of 0.19.0, without a list of deploys or the mark that its series name pods; the service is `web` of tests/sources/audit_deploy_list.sh:
 #   history-0.19.0.db  coalmine audit tests/golden/stored/history-0.19.0.yaml --prometheus URL --since 26h; and --incident for a deploy and an outage
+# Of 0.19.0:
+#   run-and-sweep-0.19.0.db  the commands of 0.18.1, and the comparison of 0.17.0
+#   audit-0.19.0.db          the audit of 0.17.3
+#   incident-and-series-0.19.0.tar.gz  that deploy with --save, and `coalmine init --save-series` for two healthy days of `web`
+#   routed-, pods- and in-place-0.19.0.jsonl  what its operator left in `coalmine cluster` at 20 %, for tests/unit/test_release_upgrade.c
+#   quotes-0.19.0.db         a flight record, for tests/unit/test_ui_hide.c
 # And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -61,7 +67,7 @@ failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
 for name in audit-1 audit-0.17.3 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
     flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3 \
-    audit-0.18.1 history-0.18.1 history-0.19.0 run-and-sweep-0.18.1 flight-0.18.1; do
+    audit-0.18.1 history-0.18.1 history-0.19.0 run-and-sweep-0.18.1 flight-0.18.1 run-and-sweep-0.19.0 audit-0.19.0 quotes-0.19.0; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -107,6 +113,15 @@ both=$work/run-and-sweep-0.18.1.db
     [ "$(sqlite3 "$both" 'SELECT run_name, result, (SELECT count(*) FROM sweeps) FROM summary ORDER BY 1')" = $'bad|failed|2\ngood|succeeded|2' ] ||
     fail "add a sweep to a file of 0.18.1: $(cat "$work/err")"
 
+both=$work/run-and-sweep-0.19.0.db
+page_has() { "$coalmine" report "${@:2}" -o "$work/page.html" 2>"$work/err" && grep -q "$1" "$work/page.html"; } # TEXT FILE [OPTION...]
+page_has '5 of 7 checks failed, the first at 4m' "$both" --run bad || fail "a run of 0.19.0: $(cat "$work/err")"
+page_has '<h1>Most accurate of 2 settings: threshold 2' "$both" --sweep 1 || fail "a sweep of 0.19.0: $(cat "$work/err")"
+page_has '<h1>1 setting meets every expectation: as written' "$both" || fail "a comparison of 0.19.0: $(cat "$work/err")"
+"$coalmine" sweep docs/whatif/istio.yaml --rps 5 --runs 10 --db "$both" >/dev/null 2>"$work/err" &&
+    [ "$(sqlite3 "$both" 'SELECT count(*), (SELECT count(*) FROM compared_runs), (SELECT count(*) FROM sweeps) FROM summary')" = '6|6|2' ] ||
+    fail "add a sweep to a file of 0.19.0: $(cat "$work/err")"
+
 "$coalmine" report "$work/audit-1.db" --html -o "$work/audit.html" 2>"$work/err" || fail "an audit: $(cat "$work/err")"
 grep -q '<figure>' "$work/audit.html" || fail "the page of an old audit has no picture"
 for how in --history --db; do # the first only reads the file, and the second adds the new tables
@@ -129,6 +144,16 @@ audit=$work/audit-0.18.1.db
     grep -q 'p90 duration of a healthy release' "$work/audit.html" || fail "an audit of 0.18.1: $(cat "$work/err")"
 "$coalmine" audit tests/golden/stored/audit-1.yaml --runs 100 --db "$audit" >"$work/audit" 2>&1 && grep -q 'against 24 hours' "$work/audit" ||
     fail "a new audit in a file of 0.18.1: $(cat "$work/audit")"
+
+page_has '<h1>prod/reports misses the objective' "$work/audit-0.19.0.db" && grep -qF '88.0%' "$work/page.html" || fail "an audit of 0.19.0: $(cat "$work/err")"
+"$coalmine" audit tests/golden/stored/audit-1.yaml --runs 100 --db "$work/audit-0.19.0.db" >"$work/audit" 2>&1
+grep -q 'against 24 hours' "$work/audit" || fail "a new audit in a file of 0.19.0: $(cat "$work/audit")"
+
+mkdir "$work/saved-0.19.0" && tar -C "$work/saved-0.19.0" -xzf tests/golden/stored/incident-and-series-0.19.0.tar.gz
+"$coalmine" test "$work/saved-0.19.0" >"$work/test" 2>&1 && grep -q 'incident.yaml: rolled back because request-success-rate was 92.16%' "$work/test" &&
+    grep -q 'incident-healthy.yaml: promoted' "$work/test" || fail "a saved incident of 0.19.0: $(cat "$work/test")"
+grep -q 'healthy service: 9.95 req/s (.*); latency p50 50ms and p99 99ms (.*); 0.0993% errors' "$work/test" ||
+    fail "a MetricSeries of 0.19.0: $(cat "$work/test")"
 
 # A history has had no mean beside its buckets. The real one is 206 ms, but this bound must not be judged by a guess.
 echo '      - {name: request-mean-duration, thresholdRange: {max: 20}}' | cat tests/golden/stored/history-0.11.1.yaml - >"$work/mean.yaml"
@@ -218,4 +243,7 @@ done
     grep -q 'has waited 20s for the pods of the primary' "$work/replay" || fail "the ticks of 0.18.1: $(tail -n 3 "$work/replay")"
 "$coalmine" replay "$work/flight-0.18.1.db" --verify 2>&1 | grep -q 'ticks are as they were written' || fail 'the seals of 0.18.1 do not match'
 "$coalmine" why "$work/flight-0.18.1.db" 2>&1 | grep -q 'was promoted.*web:2]' || fail 'the release of 0.18.1 is not explained'
+"$coalmine" replay "$work/quotes-0.19.0.db" >"$work/replay" 2>&1 && grep -q 'all decisions identical' "$work/replay" ||
+    fail "the ticks of 0.19.0: $(tail -n 3 "$work/replay")"
+"$coalmine" replay "$work/quotes-0.19.0.db" --verify 2>&1 | grep -q 'ticks are as they were written' || fail 'the seals of 0.19.0 do not match'
 [ $failures -eq 0 ]

@@ -10,10 +10,10 @@
 #include "adapters/base/json_build.h"
 #include "tests/support/opworld.h"
 
-/* The uid of each Canary in the file, and in this cluster. */
+/* The uid of each Canary and Deployment in the file, and in this cluster. */
 struct uids {
-    size_t count;
-    char was[8][64], is[8][64];
+    size_t count, canaries;
+    char was[32][64], is[32][64];
 };
 
 static inline void renew_owner(const struct uids *u, cJSON *object)
@@ -28,7 +28,7 @@ static inline void renew_owner(const struct uids *u, cJSON *object)
     }
 }
 
-/* Create a stored object in the namespace `test`. Load a Canary before the objects that it owns. */
+/* Create a stored object in the namespace `test`. Load an owner before the objects that it owns. */
 static inline void load_stored(struct opworld *world, struct uids *u, cJSON *object)
 {
     const struct resource *r =
@@ -46,12 +46,16 @@ static inline void load_stored(struct opworld *world, struct uids *u, cJSON *obj
     text = json_print(object);
     ck_assert_msg(opworld_try(world, "POST", path, text) == 201, "%s %s", path, text);
     free(text);
-    if (!is_canary)
+    if (!is_canary && r != &RESOURCE_DEPLOYMENT)
         return;
+    ck_assert_uint_lt(u->count, sizeof u->was / sizeof *u->was);
     created = simkube_get(world->k, r->group, r->plural, "test", name);
     snprintf(u->was[u->count], 64, "%s", json_text(json_get(object, "metadata"), "uid"));
     snprintf(u->is[u->count++], 64, "%s",
              json_text(json_get(created, "metadata"), "uid"));
+    if (!is_canary)
+        return;
+    u->canaries++;
     snprintf(path + strlen(path), sizeof(path) - strlen(path), "/%s/status", name);
     status = build_object("status", build_copy(json_get(object, "status")), NULL);
     text = json_print(status);

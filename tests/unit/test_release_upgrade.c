@@ -1,25 +1,20 @@
-/*
- * The operator continues a release that 0.16.1 has left at 20%. The team's Service had the port
- * `web` with the targetPort 9090, and 0.16.1 noted that when the Canary named grpc and 8080.
- */
+/* The operator continues releases that earlier versions have left at 20%. */
+#include "testbed/simkube/guard.h"
 #include "tests/support/serving_world.h"
 #include "tests/support/stored_objects.h"
 #include "tests/support/suite.h"
 
-#define STORED "tests/golden/stored/ports-0.16.1.jsonl"
 #define STORED_AT_MS 195000
 #define TEAMS_PORT "[{\"name\":\"web\",\"port\":80,\"protocol\":\"TCP\",\"targetPort\":9090}]"
 
-static void upgrade(void)
+static void load(const char *path)
 {
     struct uids uids = {0};
-    FILE *file = fopen(STORED, "r");
+    FILE *file = fopen(path, "r");
     char *line = NULL;
     size_t size = 0;
 
     ck_assert_ptr_nonnull(file);
-    setup();
-    opworld_run_for(&w, STORED_AT_MS);
     while (getline(&line, &size, file) > 0) {
         cJSON *object = json_parse(line, strlen(line), NULL);
 
@@ -28,6 +23,19 @@ static void upgrade(void)
     }
     free(line);
     ck_assert_int_eq(fclose(file), 0);
+}
+
+/* ---- from 0.16.1 ---- */
+
+/*
+ * The team's Service had the port `web` with the targetPort 9090, and 0.16.1 noted that when the
+ * Canary named grpc and 8080.
+ */
+static void upgrade(void)
+{
+    setup();
+    opworld_run_for(&w, STORED_AT_MS);
+    load("tests/golden/stored/ports-0.16.1.jsonl");
 }
 
 static const char *ports_of(const char *name)
@@ -84,12 +92,88 @@ START_TEST(a_deletion_restores_the_teams_service)
 }
 END_TEST
 
+/* ---- from 0.19.0 ---- */
+
+#define LEFT_AT_MS INT64_C(1799167740000) /* 2027-01-05T16:49:00Z */
+
+/* Each has ten pods, and is at the first of the steps 20 and 40 from podinfo:1 to podinfo:2. */
+static const struct mode {
+    const char *path, *serving;
+} modes[] = {
+    {"tests/golden/stored/routed-0.19.0.jsonl", "podinfo-primary"},
+    {"tests/golden/stored/pods-0.19.0.jsonl", "podinfo-primary"},
+    {"tests/golden/stored/in-place-0.19.0.jsonl", "podinfo"},
+};
+
+static void take_over(const struct mode *m)
+{
+    w.now_ms = LEFT_AT_MS - w.start_ms;
+    simkube_advance(w.k, LEFT_AT_MS);
+    simkube_set_guard(w.k, false); /* it would take the ReplicaSets for new ones */
+    load(m->path);
+    simkube_set_guard(w.k, true);
+    w.now_ms += 5000; /* the pods are not stored, and must start */
+    simkube_advance(w.k, w.start_ms + w.now_ms);
+}
+
+struct pod_count {
+    const char *deployment, *image;
+    int64_t wanted, others;
+};
+
+static bool count_pods(void *ctx, const cJSON *set)
+{
+    struct pod_count *c = ctx;
+    const cJSON *owner = json_at(set, "metadata", "ownerReferences", NULL)->child;
+    const cJSON *container = json_at(set, "spec", "template", "spec", "containers", NULL)->child;
+    const bool is_wanted = strcmp(json_text(owner, "name"), c->deployment) == 0 &&
+                           strcmp(json_text(container, "image"), c->image) == 0;
+
+    *(is_wanted ? &c->wanted : &c->others) += json_int(json_get(set, "spec"), "replicas", 0);
+    return true;
+}
+
+static void expect_only_ten_pods_of(const struct mode *m, const char *image)
+{
+    struct pod_count c = {.deployment = m->serving, .image = image};
+
+    simkube_each(w.k, "apps", "replicasets", "test", count_pods, &c);
+    ck_assert_int_eq(c.wanted, 10);
+    ck_assert_int_eq(c.others, 0);
+}
+
+START_TEST(a_good_version_is_promoted_from_its_next_step)
+{
+    take_over(&modes[_i]);
+    run_until("Succeeded");
+    ck_assert(opworld_events_hold(&w, "canary weight 40"));
+    ck_assert(!opworld_events_hold(&w, "canary weight 20"));
+    ck_assert(!opworld_events_hold(&w, "New revision detected"));
+    expect_only_ten_pods_of(&modes[_i], "podinfo:2");
+    ck_assert_ptr_null(
+        strstr(shown(json_get(get(&RESOURCE_DEPLOYMENT, modes[_i].serving), "metadata")),
+               "coalmine.dev/split"));
+}
+END_TEST
+
+START_TEST(a_bad_version_leaves_all_pods_to_the_old_one)
+{
+    take_over(&modes[_i]);
+    w.metric = 50;
+    run_until("Failed");
+    expect_only_ten_pods_of(&modes[_i], "podinfo:1");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("from 0.16.1", .setup = upgrade, .teardown = teardown),
     TEST(the_release_continues_at_its_next_step),
     TEST(a_bad_version_is_rolled_back),
     TEST_TIMES(removed_fields_return_to_the_noted_values, 2),
     TEST(a_deletion_restores_the_teams_service),
+    GROUP("from 0.19.0", .setup = setup, .teardown = teardown),
+    TEST_EACH(a_good_version_is_promoted_from_its_next_step, modes),
+    TEST_EACH(a_bad_version_leaves_all_pods_to_the_old_one, modes),
 };
 
 int main(void)

@@ -67,7 +67,7 @@ static void upgrade(const char *name)
     }
     free(line);
     ck_assert_int_eq(fclose(file), 0);
-    ck_assert_uint_eq(uids.count, 1);
+    ck_assert_uint_eq(uids.canaries, 1);
     ck_assert_int_eq(simkube_observe(w.k, expect_only_annotations, NULL), 0);
     opworld_run_for(&w, MINUTE);
     simkube_unobserve(w.k, expect_only_annotations, NULL);

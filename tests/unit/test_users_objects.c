@@ -521,7 +521,7 @@ START_TEST(an_upgrade_writes_only_notes_and_second_owners)
     }
     fclose(file);
     free(line);
-    ck_assert_uint_eq(uids.count, 3);
+    ck_assert_uint_eq(uids.canaries, 3);
     ck_assert_int_eq(simkube_observe(w.k, on_write, &seen), 0);
     opworld_run_for(&w, 120000);
     ck_assert_msg(seen.len == 0, "written:\n%s", strbuf_str(&seen));
