@@ -356,16 +356,15 @@ static int find_values(struct reading *r, const struct survey *s)
         return 0;
     if (r->form->column)
         return no_such_column(r);
-    if (all.first ==
-        COLUMN_NONE) /* a complete column wins, because users' scenarios rely on that */
+    if (all.first == COLUMN_NONE) /* a complete column wins */
         all = find_candidates(r, s, WITH_ABSENT);
     if (all.second == COLUMN_NONE) {
         guess_values(r, s, all.first != COLUMN_NONE ? all.first : r->columns.key == 0);
         return 0;
     }
     /*
-     * The only candidate among the first columns wins, or else the only one without a unit, because
-     * users' scenarios rely on that.
+     * The only candidate among the first columns wins, or else the only one without a unit.
+     * Stored scenarios name no column in those cases, and would be refused without this rule.
      */
     if (all.first < FIRST_COLUMNS && all.second >= FIRST_COLUMNS)
         chosen = all.first;

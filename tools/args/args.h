@@ -24,7 +24,7 @@ struct option_spec {
     const char *qualifies; /* of a namespace: the option whose NAME it turns into NAMESPACE/NAME */
     bool also_alone;       /* it has a meaning without that option, too */
     bool repeats;
-    bool hidden; /* kept for old scripts: only the manual lists it */
+    bool hidden; /* only the manual lists it */
 };
 
 /* Rows that many verbs have. */

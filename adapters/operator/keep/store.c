@@ -2,7 +2,7 @@
  * Every write of a Canary's status and state goes through canary_store().
  *
  * The state is stored in the record, in the same write as the status. The annotation and the
- * condition Steered are derived from it, for older versions and for Canaries without a record.
+ * condition Steered are derived from it, for backups and for Canaries without a record.
  */
 #include <errno.h>
 #include <stdlib.h>
