@@ -54,6 +54,8 @@ static bool is_one_of(const char *words, const char *s, size_t len)
 
 static char next_plain(const char **s, bool with_dashes)
 {
+    if (**s >= ' ' && **s <= '~') /* no lookalike begins with printable ASCII */
+        return *(*s)++;
     for (size_t i = 0; i < sizeof lookalikes / sizeof *lookalikes; i++) {
         size_t len = strlen(lookalikes[i].typed);
 

@@ -20,6 +20,7 @@ struct zone_builder {
     struct zone zone;
     struct clock_change *changes;
     int64_t last_s; /* when the last change was */
+    int64_t from_s, until_s; /* the start of FIRST_YEAR, and the end of ZONE_LAST_YEAR */
 };
 
 static void add_change(struct zone_builder *b, int64_t at_s, int64_t offset_s)
@@ -27,9 +28,9 @@ static void add_change(struct zone_builder *b, int64_t at_s, int64_t offset_s)
     if (at_s <= b->last_s)
         return;
     b->last_s = at_s;
-    if (at_s < days_from_date(FIRST_YEAR, 1, 1) * DAY_S)
+    if (at_s < b->from_s)
         b->zone.first_offset_ms = offset_s * 1000;
-    else if (at_s < days_from_date(ZONE_LAST_YEAR + 1, 1, 1) * DAY_S)
+    else if (at_s < b->until_s)
         b->changes[b->zone.change_count++] = (struct clock_change){at_s * 1000, offset_s * 1000};
 }
 
@@ -92,12 +93,13 @@ static bool read_yearly(const char **s, struct yearly_change *y)
 
 static int64_t local_time_in(const struct yearly_change *y, int64_t year)
 {
-    int64_t first = days_from_date(year, y->month, 1), first_weekday = (first + 4) % 7;
-    int64_t day = first + (y->weekday - first_weekday + 7) % 7 + (y->week - 1) * 7;
+    /* The last week of a month is the seven days before the next month. */
+    const int64_t first = y->week == 5
+                              ? days_from_date(year + y->month / 12, y->month % 12 + 1, 1) - 7
+                              : days_from_date(year, y->month, 1) + (y->week - 1) * 7;
+    const int64_t first_weekday = (first + 4) % 7;
 
-    if (day >= days_from_date(year + y->month / 12, y->month % 12 + 1, 1))
-        day -= 7;
-    return day * DAY_S + y->time_s;
+    return (first + (y->weekday - first_weekday + 7) % 7) * DAY_S + y->time_s;
 }
 
 /*
@@ -192,7 +194,9 @@ static bool add_listed(struct zone_builder *b, const struct block *block)
 int zone_parse(struct arena *arena, const unsigned char *bytes, size_t len, struct zone *ret_zone)
 {
     const size_t years = ZONE_LAST_YEAR - FIRST_YEAR + 2;
-    struct zone_builder b = {.last_s = INT64_MIN};
+    struct zone_builder b = {.last_s = INT64_MIN,
+                             .from_s = days_from_date(FIRST_YEAR, 1, 1) * DAY_S,
+                             .until_s = days_from_date(ZONE_LAST_YEAR + 1, 1, 1) * DAY_S};
     struct block old, block;
     const char *rule;
     size_t end;

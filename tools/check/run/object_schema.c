@@ -1,4 +1,5 @@
 /* An object held to its schema, and what each breach means for a user. */
+#include <pthread.h>
 #include <string.h>
 
 #include "tools/check/embedded.h"
@@ -179,6 +180,41 @@ out:
     strbuf_release(&path);
 }
 
+static const struct node *parse_schema(struct arena *arena, const char *name)
+{
+    const struct embedded_file *file = embedded_find(embedded_crds, name);
+    const char *text = file ? schema_text_of(arena, (const char *)file->bytes) : object_meta;
+    struct documents docs = {0};
+    struct diags diags;
+    bool is_read;
+
+    diags_init(&diags, arena);
+    is_read = text && node_parse_all(arena, &diags, name, text, strlen(text), NULL, &docs) == 0;
+    diags_release(&diags);
+    return is_read && docs.count == 1 ? docs.items[0].root : NULL;
+}
+
+/*
+ * Return the YAML tree of a built-in schema, or NULL. Each thread needs a compiled schema of its
+ * own, but parsing takes five times as long as compiling, so the process keeps one tree for all.
+ */
+static const struct node *schema_tree(size_t index, const char *name)
+{
+    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+    static const struct node *trees[CRD_COUNT];
+    static struct arena *arena;
+    const struct node *tree;
+
+    (void)pthread_mutex_lock(&lock);
+    if (!arena)
+        arena = arena_new(0);
+    if (arena && !trees[index])
+        trees[index] = parse_schema(arena, name);
+    tree = trees[index];
+    (void)pthread_mutex_unlock(&lock);
+    return tree;
+}
+
 /*
  * Return the built-in schema at `index`, and compile it on first use. Our schemas are tested, but
  * if one does not compile, that is reported and never skipped in silence.
@@ -186,22 +222,14 @@ out:
 struct schema *check_crd_schema(struct check *c, size_t index)
 {
     struct check *owner = c->options.schemas ? c->options.schemas : c;
-    struct arena *keep = owner->keep;
     struct crd *crd = &owner->crds[index];
-    const struct embedded_file *file = embedded_find(embedded_crds, crd->name);
-    struct documents docs;
-    struct diags diags;
-    const char *text, *what = "unreadable";
+    const char *what = "unreadable";
+    const struct node *tree;
 
     if (crd->schema || crd->failed)
         return crd->schema;
-    crd->failed = true;
-    text = file ? schema_text_of(keep, (const char *)file->bytes) : object_meta;
-    diags_init(&diags, keep);
-    if (text && node_parse_all(keep, &diags, crd->name, text, strlen(text), NULL, &docs) == 0 &&
-        docs.count == 1 && schema_read(keep, docs.items[0].root, &crd->schema, &what) == 0)
-        crd->failed = false;
-    diags_release(&diags);
+    tree = schema_tree(index, crd->name);
+    crd->failed = !tree || schema_read(owner->keep, tree, &crd->schema, &what) != 0;
     if (crd->failed)
         check_find(c, CM001, NULL, "", NULL, "the built-in schema of %s cannot be used: %s",
                    crd->name, what);

@@ -193,7 +193,9 @@ static bool is_part_of_scenario(const struct member *m)
 /* NOLINTNEXTLINE(misc-no-recursion): the parser limits how deep maps are */
 bool is_list_of_scenarios(const struct node *root)
 {
-    for (size_t i = 0; root->kind == NODE_MAP && !is_object(root) && i < root->u.map.count; i++) {
+    const size_t count = root->kind == NODE_MAP && !is_object(root) ? root->u.map.count : 0;
+
+    for (size_t i = 0; i < count; i++) {
         const struct member *m = &root->u.map.members[i];
 
         if (is_list_of_scenarios(m->value) && !is_part_of_scenario(m))
