@@ -34,7 +34,7 @@ canary:
     threshold: 1
     stepWeights: [10, 50]
     metrics: [{name: request-success-rate, thresholdRange: {min: 99.95}, interval: 1m}]
-metrics: {request-success-rate: 99.94}
+metrics: {request-success-rate: 99.94123456789}
 expect: {phase: Failed}
 YAML
     exits 0 with_setlocale "$coalmine" simulate s.yaml

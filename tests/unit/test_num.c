@@ -157,6 +157,27 @@ START_TEST(a_decimal_number_is_read)
 }
 END_TEST
 
+START_TEST(round_numbers_print_as_the_c_library_prints_them)
+{
+    for (int i = 0; i < 30000; i++) {
+        const double value = i % 2 == 0 ? i / 1000.0 : i * 30.1;
+        char got[64], want[64];
+        struct text t;
+
+        text_init(&t, got, sizeof got);
+        text_add_fixed2(&t, value);
+        (void)snprintf(want, sizeof want, "%.2f", value);
+        ck_assert_str_eq(got, want);
+        text_init(&t, got, sizeof got);
+        text_add_float(&t, value);
+        (void)snprintf(want, sizeof want, "%.15g", value);
+        ck_assert_msg(strtod(want, NULL) == value ? strcmp(got, want) == 0
+                                                  : strtod(got, NULL) == value,
+                      "%s", got);
+    }
+}
+END_TEST
+
 START_TEST(other_texts_are_no_numbers)
 {
     double value;
@@ -215,6 +236,7 @@ static const struct test tests[] = {
     TEST(every_recorded_format_is_reproduced),
     TEST(shortest_digits_read_back_and_no_shorter_ones_do),
     TEST_EACH(a_decimal_number_is_read, numbers),
+    TEST(round_numbers_print_as_the_c_library_prints_them),
     TEST_EACH(other_texts_are_no_numbers, no_numbers),
     TEST(bytes_beyond_ascii_are_numbers_in_the_error_of_a_duration),
     TEST(text_is_cut_at_the_end_of_its_buffer),
