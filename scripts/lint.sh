@@ -54,7 +54,7 @@ BEGIN {
     ban("sim adapters tools testbed", "realloc", "RESERVE of sim/array.h")
     allow("sim/array.c", "realloc")
     # adapters/base may not call sim/
-    allow_in("adapters/base/", "diag.c object_plan.c pattern.c secrets.c strbuf.c", "realloc")
+    allow_in("adapters/base/", "diag.c losses.c object_plan.c pattern.c secrets.c strbuf.c", "realloc")
     # these keep no spare room, have a limit in bytes, or grow several arrays to one capacity
     allow_in("adapters/", "flight/release.c http/poller_poll.c http/server.c yaml/node.c", "realloc")
     allow_in("adapters/operator/", "base/foreign_changes.c base/reads.c tell/gauges.c", "realloc")

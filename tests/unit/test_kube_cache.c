@@ -542,7 +542,7 @@ START_TEST(what_is_not_kept_does_not_exist)
                             "\"11\",\"skip\":\"\",\"managedFields\":[]}}");
     ck_assert_str_eq(story, "+a@9 synced -a@9 ");
     ck_assert_uint_eq(kube_cache_count(cache), 0);
-    ck_assert_uint_eq(kube_cache_bytes(cache), 16 * sizeof(void *));
+    ck_assert_uint_eq(kube_cache_bytes(cache), 10 * sizeof(void *)); /* the empty array alone */
     finish();
 }
 END_TEST
