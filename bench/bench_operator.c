@@ -19,7 +19,7 @@ enum { CANARIES = 100, SPAN_MS = 30000 };
 #define NS "/namespaces/test"
 
 #define TICK_MAX_REST 200.0
-#define TICK_MAX_ROLLING 1280000.0
+#define TICK_MAX_ROLLING 1250000.0
 
 struct bench {
     struct simkube *k;
