@@ -133,7 +133,7 @@ static void measure(const struct kind *kind, const char *self)
         die("run from the top of the repository");
     whatif_choose_metrics(&canary.spec, &none, &metrics);
     if (kind->is_quiet) {
-        model.assumed_scrape_ms = HEALTHY_SCRAPE_MS;
+        model.assumed_scrape_ms = SCRAPE_ASSUMED_MS;
         model.scrape_ms = whatif_fit_scrapes(&canary.spec, &none, &model, &metrics);
     }
     model.rps = kind->rps;

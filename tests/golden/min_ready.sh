@@ -72,10 +72,10 @@ test_explain_waits_once_for_each_side_in_copy_mode() {
 test_init_counts_the_waves_of_pods() {
     application 0 >app.yaml
     exits 0 "$coalmine" init --in-place app.yaml
-    says 'usually takes 5m; worst case 27m'
+    says 'usually takes 3m; worst case 27m'
     application 120 >app.yaml
     exits 0 "$coalmine" init --in-place app.yaml
-    says 'usually takes 8m: 5m, and about 3m for its 10 pods; worst case 35m with 10 pods'
+    says 'usually takes 8m: 3m, and about 5m for its 10 pods; worst case 32m with 10 pods'
     says 'stepWeights: [10, 25, 50]'
     canary "$in_place" kubernetes '10, 25, 50' >>app.yaml
     operator_takes 7

@@ -411,9 +411,9 @@ test_percentiles_fail_a_bound_that_no_mean_can_meet() {
 test_a_failure_says_that_its_percentile_is_interpolated() {
     service 200 0.1%
     sed -i 's/p90: 41ms, p95: 47ms, //' series.yaml
-    edit 's/max: 100/max: 88/'
+    edit 's/max: 100/max: 55/'
     exits 1 "$coalmine" test new.yaml series.yaml
-    says '90.47 is interpolated, not measured; add your p95 to the latency in series.yaml'
+    says '60.09 is interpolated, not measured; add your p95 to the latency in series.yaml'
     edit 's/max: 100/max: 88/; s/percentile=95/percentile=99/'
     exits 1 "$coalmine" test new.yaml series.yaml
     says '98.09 is interpolated within a histogram bucket; series.yaml states p99 84ms'

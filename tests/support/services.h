@@ -10,7 +10,7 @@
 #define COALMINE_TEST_SERVICES_H
 
 #include "engine/real.h"
-#include "sim/models/service.h"
+#include "sim/models/synthetic.h"
 #include "sim/stat.h"
 
 #define SERVICE_WEEK 10080u /* minutes */

@@ -22,8 +22,8 @@ static void setup(void)
         .revision = 2, .errors = 0.1, .latency = fast, .onset_slowdown = 1, .warmup_slowdown = 1};
     versions[1] =
         (struct version_model){.latency = fast, .onset_slowdown = 1, .warmup_slowdown = 1};
-    traffic = (struct traffic_model){.rates = rates,
-                                     .rate_count = 1,
+    traffic = (struct traffic_model){.arrivals.steps = rates,
+                                     .arrivals.step_count = 1,
                                      .versions = versions,
                                      .version_count = 2,
                                      .outage_text = "away",

@@ -349,10 +349,10 @@ START_TEST(latency_users_and_capacity_follow_their_closed_forms)
     struct capacity_model c = {3, 30, 10, 0.5, 40000, 0};
     ms_t short_ms;
 
-    ck_assert(fabs(model_latency_cdf(&m, m.median_ms) - 0.5) < 1e-12);
-    ck_assert(fabs(model_latency_cdf(&m, m.p99_ms) - 0.99) < 1e-12);
+    ck_assert(fabs(model_latency_cdf(&m, LATENCY_ASSUMED_MEDIAN_MS) - 0.5) < 1e-12);
+    ck_assert(fabs(model_latency_cdf(&m, LATENCY_ASSUMED_P99_MS) - 0.99) < 1e-12);
     m.slowdown = 3;
-    ck_assert(fabs(model_latency_cdf(&m, 3 * m.p99_ms) - 0.99) < 1e-12);
+    ck_assert(fabs(model_latency_cdf(&m, 3 * LATENCY_ASSUMED_P99_MS) - 0.99) < 1e-12);
     ck_assert(fabs(model_users_spared(0.1, 7) - pow(0.9, 7)) < 1e-14);
     /* 100 rps at half of 10 rps per pod: 20 pods; half of the traffic away: 10 pods for 100 rps. */
     ck_assert(fabs(model_capacity_dip(&c, 100, 50, &short_ms) - 1.0) < 1e-12 && short_ms == 0);
@@ -430,13 +430,13 @@ START_TEST(a_recorded_histogram_is_read_and_interpolated)
     };
     struct whatif_model m = whatif_model_default();
     struct arena *arena = arena_new(0);
-    struct model_histogram h;
+    struct latency h;
     struct diags diags;
 
     diags_init(&diags, arena);
     ck_assert_int_eq(histogram_read(&h, arena, &diags, "h", texts[_i], strlen(texts[_i]), 0), 0);
-    m.histogram = &h;
-    ck_assert_uint_eq(h.count, 3);
+    m.version.latency = h;
+    ck_assert_uint_eq(h.count, 1 + 3);
     ck_assert(fabs(model_latency_cdf(&m, 25) - 0.45) < 1e-12);
     ck_assert(fabs(model_latency_cdf(&m, 100) - 0.95) < 1e-12);
     ck_assert(fabs(model_latency_cdf(&m, 300) - 0.9675) < 1e-12);
@@ -469,7 +469,7 @@ static const struct {
 START_TEST(what_is_no_histogram_is_said)
 {
     struct arena *arena = arena_new(0);
-    struct model_histogram h;
+    struct latency h;
     struct diags diags;
 
     diags_init(&diags, arena);
@@ -492,8 +492,7 @@ START_TEST(bucketed_quantiles_agree_with_counting_at_a_boundary)
     uint32_t runs = 6000;
 
     m.latency = true;
-    m.median_ms = 100;
-    m.p99_ms = 480;
+    m.version.latency = latency_log_normal(100, 480);
     play("tests/golden/whatif/two-metrics.yaml", m, runs, &bucketed, &e);
     m.latency_counts = true;
     play("tests/golden/whatif/two-metrics.yaml", m, runs, &counted, &e);

@@ -227,18 +227,17 @@ END_TEST
 
 START_TEST(the_mean_of_a_sweep_is_that_of_its_distribution)
 {
-    const struct model_histogram h = {.count = 2, .bounds_ms = {100, 300}, .shares = {0.5, 0.9}};
+    const struct latency h = {.count = 3, .q = {0, 0.5, 0.9}, .ms = {0, 100, 300}};
     struct whatif_model m = whatif_model_default();
     double sum = 0;
 
-    m.median_ms = 50;
-    m.p99_ms = 200;
+    m.version.latency = latency_log_normal(50, 200);
     m.slowdown = 3;
     for (int ms = 0; ms < 20000; ms++)
         sum += 1 - model_latency_cdf(&m, ms + 0.5);
-    ck_assert_double_eq_tol(model_latency_mean(&m, MODEL_NO_BOUND), sum, 0.01);
-    m.histogram = &h;
-    ck_assert_double_eq_tol(model_latency_mean(&m, MODEL_NO_BOUND), 3 * (25 + 80 + 30), 1e-9);
+    ck_assert_double_eq_tol(model_latency_mean(&m, LATENCY_NO_BOUND), sum, 0.01);
+    m.version.latency = h;
+    ck_assert_double_eq_tol(model_latency_mean(&m, LATENCY_NO_BOUND), 3 * (25 + 80 + 30), 1e-9);
     ck_assert_double_eq_tol(model_latency_mean(&m, 300), 3 * 25, 1e-9);
 }
 END_TEST

@@ -220,12 +220,12 @@ static void check_histogram(struct diags *diags)
                                           "(http_request_duration_seconds_bucket)",
                                           url));
     struct whatif_model m = {.slowdown = 1};
-    struct model_histogram h;
+    struct latency h;
 
     ck_assert_ptr_nonnull(answer);
     ck_assert_int_eq(histogram_read(&h, arena, diags, "answer", answer, strlen(answer), 1000), 0);
-    m.histogram = &h;
-    ck_assert_uint_eq(h.count, 2);
+    m.version.latency = h;
+    ck_assert_uint_eq(h.count, 1 + 2);
     ck_assert(fabs(model_latency_cdf(&m, 50) - 0.9) < 0.05 && model_latency_cdf(&m, 500) >= 1);
     /* and what the server itself exposes, its name in it */
     answer = get(arena_printf(arena, "http://127.0.0.1:%u/metrics", server_port(server)));

@@ -3,7 +3,7 @@
 #define COALMINE_ARGS_RELEASE_ARGS_H
 
 #include "engine/duration.h"
-#include "sim/cold_pods.h"
+#include "sim/service/cold_pods.h"
 #include "tools/args/args.h"
 
 /* The values of --latency MEDIAN,P99 and of --latency DURATION. Both may be given; 0 = absent. */

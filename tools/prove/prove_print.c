@@ -256,7 +256,7 @@ static void add_allowance(struct strbuf *out, const struct proof_report *r)
     if (r->has_slow_pods)
         strbuf_addf(out,
                     "  The estimate assumes that a pod is ready %s after its probes' delay%s.\n",
-                    duration_text(LATE_START_MS).text,
+                    duration_text(POD_START_MS).text,
                     r->spec->has_autoscaler ? ", and no scaling during the rolling update" : "");
 }
 

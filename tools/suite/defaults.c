@@ -82,7 +82,7 @@ static void tell_of_canary(struct strbuf *out, const struct scenario_canary *can
                     "the scrape interval that you have stated, %s, applies here too; for another, "
                     "add to the model: `scrape: %s`",
                     duration_text(stated->given_scrape_ms).text,
-                    duration_text(HEALTHY_SCRAPE_MS).text);
+                    duration_text(SCRAPE_ASSUMED_MS).text);
     add_once(out, &text);
     /* Without traffic, any bound rolls back, so that line would only hide a known cause. */
     if (stated->takes_requests && !has_cause)

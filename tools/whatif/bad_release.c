@@ -47,7 +47,7 @@ static bool is_slow(const struct spec *spec, const struct policy_options *o,
     for (uint32_t i = 0; i < metric_count(spec); i++)
         if (latency_bound(&spec->analysis.metrics[i], o->kinds[i], &bound_ms) &&
             (policy_is_mean(o->quantiles[i])
-                 ? model_latency_mean(model, MODEL_NO_BOUND) > bound_ms
+                 ? model_latency_mean(model, LATENCY_NO_BOUND) > bound_ms
                  : model_latency_cdf(model, bound_ms) < o->quantiles[i]))
             return true;
     return model->slowdown > 1 && compares(spec, o, true);

@@ -18,13 +18,14 @@ struct groups {
 static struct groups usual_spread(void)
 {
     static const double bounds_ms[] = {15, 25, 35, 50, 70, 100, 140, 200, 300};
-    const struct whatif_model model = whatif_model_default();
+    const struct latency assumed =
+        latency_log_normal(LATENCY_ASSUMED_MEDIAN_MS, LATENCY_ASSUMED_P99_MS);
     const uint32_t last = sizeof bounds_ms / sizeof *bounds_ms;
     struct groups g = {.count = last + 1};
     double before = 0;
 
     for (uint32_t b = 0; b <= last; b++) {
-        const double up_to = b < last ? model_latency_cdf(&model, bounds_ms[b]) : 1;
+        const double up_to = b < last ? latency_share(&assumed, bounds_ms[b]) : 1;
 
         g.requests[b] = up_to - before;
         g.ms[b] = history_middle_ms(bounds_ms, last, b);

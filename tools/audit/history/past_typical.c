@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "engine/num.h"
-#include "sim/models/service.h"
+#include "sim/models/synthetic.h"
 #include "tools/audit/history/past_parts.h"
 #include "tools/files/stated_service.h"
 
@@ -40,8 +40,9 @@ int past_make_typical(struct past *p, struct arena *arena)
  */
 static void assume_latency(const struct whatif_setup *s, struct history *h)
 {
-    const double factor =
-        healthy_is_fitted(&s->healthy) ? healthy_latency_ms(&s->healthy, 0.99) / HEALTHY_P99_MS : 1;
+    const double factor = healthy_is_fitted(&s->healthy)
+                              ? healthy_latency_ms(&s->healthy, 0.99) / LATENCY_ASSUMED_P99_MS
+                              : 1;
 
     h->latency_is_assumed = true;
     for (uint32_t b = 0; b < h->bound_count; b++)

@@ -6,7 +6,6 @@
 #include "engine/duration.h"
 #include "engine/least.h"
 #include "tools/init/policy/forecast.h"
-#include "tools/init/policy/min_ready.h"
 
 #define AMPLE_RPS 1e9 /* no check waits for more requests */
 
@@ -73,6 +72,6 @@ void release_time_say_longest(struct strbuf *out, const struct app *app, struct 
     const int pods = (int)most(app->pods, 1);
 
     strbuf_adds(out, duration_text(most(forecast_longest_ms(app, a), r.took_ms)).text);
-    if (min_ready_delay_ms(app, a) > 0 || r.pods_ms > 0)
+    if (forecast_pods_ms(app, a) > 0 || r.pods_ms > 0)
         strbuf_addf(out, " with %d pod%s", pods, pods == 1 ? "" : "s");
 }

@@ -5,7 +5,7 @@
 #include "adapters/metrics/queries/builtin.h"
 #include "adapters/metrics/queries/probe_names.h"
 #include "adapters/yaml/node.h"
-#include "sim/models/buckets.h"
+#include "sim/service/buckets.h"
 
 #define USUAL_BOUND_MS 500.0
 

@@ -14,17 +14,27 @@
 #define CAUGHT_LEAST 0.95
 #define CATCH_SLOWDOWN 3
 
+enum {
+    THRESHOLD = 3,
+    ITERATIONS = 5,
+    SINGLE_STEP_CHECKS = 2, /* so that one lucky check never promotes */
+};
+
 bool app_has_steps(const struct app *app);
+/* The stepWeightPromotion of the new Canary, or 0 if it has none. */
+int32_t app_promotion_step(const struct app *app);
 /* The progress deadline of the new Canary. */
 ms_t forecast_deadline_ms(const struct app *app);
 
 /* Estimate the wait for the first verdict, if the service gets `rps` requests a second. */
 ms_t forecast_wait_ms(const struct app *app, const struct analysis *a, double rps);
 /*
- * Estimate the length of a healthy release without the waits for slow pods, which no analysis can
- * shorten.
+ * Return the length of a healthy release: the engine's schedule, and the expected waits for
+ * requests. Slow pods are left out, because no analysis can shorten their start.
  */
 ms_t forecast_ticks_ms(const struct app *app, const struct analysis *a, double rps);
+/* Return the most that the probes' delay and minReadySeconds add, in whole minutes. */
+ms_t forecast_pods_ms(const struct app *app, const struct analysis *a);
 /* Count the checks of one warm-up, in which high latency is no failure. 0 = no warm-up. */
 int forecast_warm_up_checks(const struct app *app, const struct analysis *a);
 /* How often a release warms up: once, or at each step that starts new pods. */

@@ -12,6 +12,8 @@
 #include "engine/num.h"
 
 /* Counts by bound while they are read, in order of bounds. */
+#define BOUNDS_MAX 512
+
 struct buckets {
     struct arena *arena;
     struct diags *diags;
@@ -19,7 +21,7 @@ struct buckets {
     const char *name; /* of the histogram, NULL = not said */
     size_t name_len;
     uint32_t count;
-    double bounds[MODEL_HISTOGRAM_MAX], counts[MODEL_HISTOGRAM_MAX];
+    double bounds[BOUNDS_MAX], counts[BOUNDS_MAX];
     double unit_ms; /* of a table whose header says it, else 0 */
     bool has_rest;  /* le="+Inf": all requests */
     double rest;
@@ -55,7 +57,7 @@ static int add(struct buckets *b, uint32_t line, double bound, double count)
         b->counts[i] += count;
         return 0;
     }
-    if (b->count == MODEL_HISTOGRAM_MAX)
+    if (b->count == BOUNDS_MAX)
         return wrong(b, line, "too many buckets", "at most 512 bounds are read");
     memmove(&b->bounds[i + 1], &b->bounds[i], (b->count - i) * sizeof(double));
     memmove(&b->counts[i + 1], &b->counts[i], (b->count - i) * sizeof(double));
@@ -227,7 +229,7 @@ static int read_lines(struct buckets *b, const char *text, size_t len)
 /* Bounds in seconds begin below 1 and end with what nobody waits for longer. */
 #define SECONDS_MOST 600
 
-static int finish(struct buckets *b, double unit_ms, struct model_histogram *out)
+static int finish(struct buckets *b, double unit_ms, struct latency *out)
 {
     double total = b->has_rest ? b->rest : b->count > 0 ? b->counts[b->count - 1] : 0, before = 0;
 
@@ -252,14 +254,16 @@ static int finish(struct buckets *b, double unit_ms, struct model_histogram *out
                                       b->bounds[i]),
                          "each counts the requests that took at most its bound");
         before = b->counts[i];
-        out->bounds_ms[i] = b->bounds[i] * unit_ms;
-        out->shares[i] = b->counts[i] / total;
     }
-    out->count = b->count;
+    for (uint32_t i = 0; i < b->count; i++) {
+        b->bounds[i] *= unit_ms;
+        b->counts[i] /= total;
+    }
+    *out = latency_of_histogram(b->bounds, b->counts, b->count);
     return 0;
 }
 
-int histogram_read(struct model_histogram *ret_histogram, struct arena *arena, struct diags *diags,
+int histogram_read(struct latency *ret_latency, struct arena *arena, struct diags *diags,
                    const char *file, const char *text, size_t len, double unit_ms)
 {
     struct buckets b = {.arena = arena, .diags = diags, .file = file};
@@ -279,6 +283,6 @@ int histogram_read(struct model_histogram *ret_histogram, struct arena *arena, s
         rc = read_lines(&b, text, len);
     }
     if (rc == 0)
-        rc = finish(&b, unit_ms, ret_histogram);
+        rc = finish(&b, unit_ms, ret_latency);
     return rc;
 }

@@ -6,7 +6,7 @@
 #define COALMINE_SCENARIO_HISTOGRAM_H
 
 #include "adapters/base/diag.h"
-#include "sim/models/models.h"
+#include "sim/service/latency.h"
 
 /*
  * Three forms: the answer of /api/v1/query with a label `le`, or of query_range (the increase from
@@ -16,7 +16,7 @@
  * one they are milliseconds, unless they look like seconds. Returns 0, -EINVAL with `diags`, or
  * -ENOMEM.
  */
-int histogram_read(struct model_histogram *ret_histogram, struct arena *arena, struct diags *diags,
+int histogram_read(struct latency *ret_latency, struct arena *arena, struct diags *diags,
                    const char *file, const char *text, size_t len, double unit_ms);
 
 #endif

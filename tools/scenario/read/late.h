@@ -10,16 +10,11 @@
 #include "adapters/manifest/lookup.h"
 #include "engine/units.h"
 #include "sim/prove/shares.h"
-
-#define LATE_START_MS (2 * SECOND_MS) /* what a pod is assumed to need beside its probes' delay */
+#include "sim/service/pods.h"
 
 struct late_pods {
     ms_t probes_ms, min_ready_ms; /* the probes' delay, and minReadySeconds */
-    /*
-     * The most that they add to a healthy release, at any number of pods. It is 0 if the canary
-     * starts within an interval and the promotion takes less than another one.
-     */
-    ms_t extra_ms;
+    ms_t extra_ms; /* the most that they add to a healthy release, at any number of pods */
     int32_t count; /* the largest number of pods, up to which extra_ms holds */
 };
 struct late_pods late_pods_of(const struct manifests *files, const struct document *canary,

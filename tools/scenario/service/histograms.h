@@ -2,7 +2,7 @@
 #ifndef COALMINE_SCENARIO_HISTOGRAMS_H
 #define COALMINE_SCENARIO_HISTOGRAMS_H
 
-#include "sim/models/buckets.h"
+#include "sim/service/buckets.h"
 
 struct known_series;
 

@@ -286,8 +286,7 @@ struct latency saved_week_latency(const struct saved_week *w, double rank,
         return latency_of_shares(w, row);
     if (!row || usual_ms <= 0)
         return l;
-    for (uint32_t i = 0; i < l.count; i++)
-        l.ms[i] *= row->mean_ms / usual_ms;
+    l = latency_slowed(l, row->mean_ms / usual_ms);
     l.mean_ms = row->mean_ms;
     return l;
 }

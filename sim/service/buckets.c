@@ -1,4 +1,4 @@
-#include "sim/models/buckets.h"
+#include "sim/service/buckets.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "sim/capacity.h"
+#include "sim/service/capacity.h"
 
 #include "engine/enough_pods.h"
 

@@ -1,9 +1,9 @@
 /*
- * sim/capacity.h — the pods of a primary whose autoscaler follows what the canary leaves to it, and
+ * sim/service/capacity.h — the pods of a primary whose autoscaler follows what the canary leaves to it, and
  * how far they fall short when all traffic returns. Source: docs/reference/models.md, "Capacity".
  */
-#ifndef COALMINE_SIM_CAPACITY_H
-#define COALMINE_SIM_CAPACITY_H
+#ifndef COALMINE_SIM_SERVICE_CAPACITY_H
+#define COALMINE_SIM_SERVICE_CAPACITY_H
 
 #include "engine/units.h"
 

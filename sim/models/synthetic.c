@@ -1,4 +1,4 @@
-#include "sim/models/service.h"
+#include "sim/models/synthetic.h"
 
 #include "engine/real.h"
 #include "sim/models/models.h"
@@ -23,8 +23,8 @@ struct service_traits service_typical(void)
                                    .stumble_minutes = 3,
                                    .stumble_errors = 0.05,
                                    .stumble_slowdown = 2,
-                                   .median_ms = 50,
-                                   .p99_ms = 200,
+                                   .median_ms = LATENCY_ASSUMED_MEDIAN_MS,
+                                   .p99_ms = LATENCY_ASSUMED_P99_MS,
                                    .scrape_ms = 15000};
 }
 
@@ -67,12 +67,11 @@ static bool is_on(struct rng *rng, bool was_on, double share, double mean_minute
 static void fill_steps(const struct history *h, const struct service_traits *t, double slowdown,
                        double *ret_steps)
 {
-    const struct whatif_model m = {
-        .median_ms = t->median_ms, .p99_ms = t->p99_ms, .slowdown = slowdown};
+    const struct latency latency = latency_log_normal(t->median_ms, t->p99_ms);
     double before = 1;
 
     for (uint32_t b = 0; b < BOUNDS; b++) {
-        double above = 1 - model_latency_cdf(&m, h->bounds_ms[b]);
+        double above = 1 - latency_share(&latency, h->bounds_ms[b] / slowdown);
 
         ret_steps[b] = before > 0 ? above / before : 0;
         before = above;

@@ -1,4 +1,4 @@
-#include "sim/cold_pods.h"
+#include "sim/service/cold_pods.h"
 
 #include <string.h>
 

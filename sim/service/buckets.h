@@ -1,6 +1,6 @@
-/* sim/models/buckets.h — the default buckets of the proxies' latency histograms. */
-#ifndef COALMINE_MODELS_BUCKETS_H
-#define COALMINE_MODELS_BUCKETS_H
+/* sim/service/buckets.h — the default buckets of the proxies' latency histograms. */
+#ifndef COALMINE_SIM_SERVICE_BUCKETS_H
+#define COALMINE_SIM_SERVICE_BUCKETS_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,9 +1,9 @@
 /*
- * sim/cold_pods.h — a model of cold starts, for scenarios and sweeps. A pod is slower, or fails
- * more often, from its first request until it is warm. The effect fades linearly, in stages.
+ * sim/service/cold_pods.h — a model of cold starts, for scenarios and sweeps. A pod is slower, or
+ * fails more often, from its first request until it is warm. The effect fades linearly, in stages.
  */
-#ifndef COALMINE_SIM_COLD_PODS_H
-#define COALMINE_SIM_COLD_PODS_H
+#ifndef COALMINE_SIM_SERVICE_COLD_PODS_H
+#define COALMINE_SIM_SERVICE_COLD_PODS_H
 
 #include "engine/units.h"
 

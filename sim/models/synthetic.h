@@ -1,9 +1,9 @@
 /*
- * sim/models/service.h — generates the history of a synthetic service: quiet nights and weekends,
+ * sim/models/synthetic.h — generates the history of a synthetic service: quiet nights and weekends,
  * bursts of traffic, and "stumbles", in which a dependency degrades for some minutes.
  */
-#ifndef COALMINE_SIM_MODELS_SERVICE_H
-#define COALMINE_SIM_MODELS_SERVICE_H
+#ifndef COALMINE_SIM_MODELS_SYNTHETIC_H
+#define COALMINE_SIM_MODELS_SYNTHETIC_H
 
 #include "sim/models/history.h"
 
