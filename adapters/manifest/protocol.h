@@ -2,6 +2,7 @@
 #ifndef COALMINE_MANIFEST_PROTOCOL_H
 #define COALMINE_MANIFEST_PROTOCOL_H
 
+#include "adapters/base/json.h"
 #include "adapters/yaml/node.h"
 
 /*
@@ -21,6 +22,8 @@ bool port_speaks_h2c(const char *protocol, const char *name);
 bool port_only_implies_h2c(const char *protocol, const char *name);
 /* Does Traefik use TLS for this port if its route names no scheme? Either may be NULL. */
 bool traefik_assumes_tls(const char *number, const char *name);
+/* Does Istio's `trafficPolicy`, which may be NULL, keep HTTP/2 on a port that is called http? */
+bool traffic_policy_keeps_http2(const cJSON *policy);
 
 /* Does a gRPC probe of the container call the port with this number? */
 bool container_probes_grpc(const struct node *container, const char *number);

@@ -49,3 +49,36 @@ bool attachment_selects(const struct node *spec, const char *kind, const struct 
     }
     return false;
 }
+
+static const char *const envoy_auth[] = {"apiKeyAuth", "authorization", "basicAuth", "extAuth",
+                                         "jwt",        "oidc",          NULL};
+static const char *const kgateway_auth[] = {"apiKeyAuth", "basicAuth", "extAuth", "jwt",
+                                            "jwtAuth",    "oauth2",    "rbac",    NULL};
+
+/* clang-format off */
+const struct attaching_kind attaching_kinds[] = {
+    {.resource = {"gateway.envoyproxy.io", "v1alpha1", "securitypolicies", "SecurityPolicy", false},
+     .is_vital = true, .auth_fields = envoy_auth},
+    {.resource = {"gateway.envoyproxy.io", "v1alpha1", "backendtrafficpolicies", "BackendTrafficPolicy", false}},
+    {.resource = {"gateway.kgateway.dev", "v1alpha1", "trafficpolicies", "TrafficPolicy", false},
+     .is_vital = true, .auth_fields = kgateway_auth},
+    {.resource = {"kuadrant.io", "v1", "authpolicies", "AuthPolicy", false}, .is_vital = true},
+    {.resource = {"gateway.networking.k8s.io", "v1", "backendtlspolicies", "BackendTLSPolicy", false},
+     .older = {"gateway.networking.k8s.io", "v1alpha3", "backendtlspolicies", "BackendTLSPolicy", false},
+     .is_for_service = true, .is_vital = true},
+    {.resource = {"networking.gke.io", "v1", "gcpbackendpolicies", "GCPBackendPolicy", false},
+     .is_for_service = true},
+    {.resource = {"networking.gke.io", "v1", "healthcheckpolicies", "HealthCheckPolicy", false},
+     .is_for_service = true},
+    {.resource = {0}},
+};
+/* clang-format on */
+
+bool attachment_authenticates(const struct attaching_kind *kind, const struct node *spec)
+{
+    for (const char *const *field = kind->auth_fields; field != NULL && *field != NULL; field++) {
+        if (node_get(spec, *field) && !node_at(spec, *field, "disable", NULL))
+            return true;
+    }
+    return kind->is_vital && kind->auth_fields == NULL;
+}

@@ -5,6 +5,7 @@
 #ifndef COALMINE_ROUTER_ATTACHMENT_H
 #define COALMINE_ROUTER_ATTACHMENT_H
 
+#include "adapters/base/resource.h"
 #include "adapters/yaml/node.h"
 
 struct attachment {
@@ -21,5 +22,18 @@ struct attachment {
 bool attachment_next(const struct node *spec, size_t *cursor, struct attachment *ret_attachment);
 /* Does the object with this spec select a route of this kind that has these labels? */
 bool attachment_selects(const struct node *spec, const char *kind, const struct node *labels);
+
+/* A kind of policy that the operator, `check --cluster` and `init` look for. */
+struct attaching_kind {
+    struct resource resource;
+    struct resource older;          /* an earlier version that clusters may serve instead, or {0} */
+    bool is_for_service;            /* otherwise it is for routes */
+    bool is_vital;                  /* it may authenticate requests, or turn on TLS to the pods */
+    const char *const *auth_fields; /* those of its spec that authenticate; NULL = all */
+};
+/* The last entry is {0}. */
+extern const struct attaching_kind attaching_kinds[];
+/* Does the policy for routes with this spec authenticate or authorize requests? */
+bool attachment_authenticates(const struct attaching_kind *kind, const struct node *spec);
 
 #endif

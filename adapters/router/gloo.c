@@ -8,6 +8,7 @@
 
 #include "adapters/router/build.h"
 #include "adapters/router/given.h"
+#include "adapters/router/gloo_upstreams.h"
 
 /* ---- RouteTable ---- */
 
@@ -291,8 +292,30 @@ static bool drops_selector(const struct call *c, const cJSON *live, const cJSON 
             !json_equal(selector, json_at(service, "spec", "selector", NULL)));
 }
 
+/*
+ * Without spec.upstreamRef, give the `spec` of a new Upstream the HTTP/2 and TLS settings with
+ * which Gloo calls the pods today: those of the other side's Upstream, or else of the user's. They
+ * are not recorded, so they stay when the user's Upstream goes.
+ */
+static void copy_protocol(struct call *c, cJSON *spec, const char *other_role)
+{
+    char *other_name = upstream_name(c, other_role);
+    struct gloo_upstreams all = {0};
+    cJSON *other = NULL;
+    const cJSON *source;
+
+    if (plan_get(c->plan, &RESOURCE_GLOO_UPSTREAM, other_name, &other) != 0)
+        all = gloo_upstreams_find(c->request);
+    source = other ? other : gloo_upstreams_protocol(&all, c->port);
+    for (const char *const *setting = gloo_protocol_settings; *setting != NULL; setting++)
+        build_set(spec, *setting, build_copy(json_at(source, "spec", *setting, NULL)));
+    gloo_upstreams_release(&all);
+    json_free(other);
+    free(other_name);
+}
+
 static cJSON *make_upstream(struct call *c, const cJSON *service, const cJSON *config,
-                            const char *name)
+                            const char *role, const char *name)
 {
     const cJSON *selector =
         deviates(c->options, ALL_SETTINGS) ? NULL : json_at(service, "spec", "selector", NULL);
@@ -302,6 +325,8 @@ static cJSON *make_upstream(struct call *c, const cJSON *service, const cJSON *c
         if (is_copied(c, m))
             build_set(spec, m->string, build_copy(m));
     }
+    if (config == NULL && deviates(c->options, ALL_SETTINGS))
+        copy_protocol(c, spec, strcmp(role, "primary") == 0 ? "canary" : "primary");
     build_set(
         spec, "kube",
         build_object("serviceName", build_str(json_text(json_get(service, "metadata"), "name")),
@@ -408,7 +433,7 @@ static int reconcile_upstream(struct call *c, const char *role, const char *serv
         goto out;
     if (live == NULL)
         plan_write(c->plan, WRITE_POST, &RESOURCE_GLOO_UPSTREAM, name,
-                   make_upstream(c, service, config, name),
+                   make_upstream(c, service, config, role, name),
                    "upstream %s.%s create query error: ", name, c->ns);
     else if (deviates(c->options, ALL_SETTINGS))
         sync_settings(c, live, config, service, name);

@@ -3,6 +3,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
+#include "adapters/router/reach.h"
 
 enum { SHOWN_MAX = 6, COMBINATIONS_MAX = 20000 };
 
@@ -331,6 +332,17 @@ static int64_t value_of(const cJSON *rule, const char *setting)
     return json_int(json_get(rule, "does"), setting, 0);
 }
 
+bool reach_is_replaced(const cJSON *own, const cJSON *other, bool is_taken_over)
+{
+    return !json_bool(other, "written", false) && (is_taken_over || reach_repeats_part(own, other));
+}
+
+bool reach_gets_requests(const cJSON *own, const cJSON *other, bool is_taken_over)
+{
+    return !json_bool(other, "written", false) &&
+           (is_taken_over || json_is_empty(json_get(own, "hosts")) || reach_takes(other, own, ""));
+}
+
 bool reach_would_spread(const cJSON *other, const cJSON *own, const char *setting)
 {
     const cJSON *first = next_for_app(other, own, NULL);
@@ -387,7 +399,8 @@ static const cJSON *taken_part(const struct spread *s, const cJSON *rule)
     return mine;
 }
 
-bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other, struct strbuf *out)
+bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other,
+                   const char *const *settings, struct strbuf *out)
 {
     const cJSON *mine = first_of(own, "rules");
     cJSON *found = build_list(NULL);
@@ -395,6 +408,8 @@ bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other, st
     for (const cJSON *does = build_members(json_get(mine, "does")); does; does = does->next) {
         const struct spread s = {own, routes, does->string};
 
+        if (settings != NULL && !is_one_of(s.setting, settings))
+            continue;
         for (const cJSON *rule = next_for_app(other, own, NULL);
              rule && json_count(found) <= SHOWN_MAX; rule = next_for_app(other, own, rule)) {
             const bool changes = value_of(rule, s.setting) != value_of(mine, s.setting);

@@ -48,6 +48,10 @@ bool reach_may_merge(const cJSON *own, const cJSON *other);
 
 /* ---- what a Canary widens; `routes` is a list of the user's reaches ---- */
 
+/* Does the Canary's route replace `other`? `is_taken_over` says that both have the same name. */
+bool reach_is_replaced(const cJSON *own, const cJSON *other, bool is_taken_over);
+/* May the Canary's route get requests of `other`? Without hosts, that cannot be ruled out. */
+bool reach_gets_requests(const cJSON *own, const cJSON *other, bool is_taken_over);
 /*
  * Would this setting of the route `other` apply to more requests if it were copied to the Canary? A
  * Canary has one value of each setting for all its paths. If `setting` is NULL, any setting counts.
@@ -56,9 +60,11 @@ bool reach_would_spread(const cJSON *other, const cJSON *own, const char *settin
 /*
  * List in `out` the paths of the route `other` that would get a setting which only other rules of
  * the user's `routes` had, as in "/message gets the rewrite of /web". `own` summarises the route
- * object generated for the Canary. Returns false if there are no such paths.
+ * object generated for the Canary. Only `settings` count, unless that list is NULL. Returns false
+ * if there are no such paths.
  */
-bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other, struct strbuf *out);
+bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other,
+                   const char *const *settings, struct strbuf *out);
 /*
  * List in `out` the paths of the user's `routes` that the Canary's route `own` would expose at a
  * new gateway. Returns false if there are none.

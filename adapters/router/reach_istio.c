@@ -13,7 +13,7 @@ static bool has_mesh(const cJSON *route_or_rule)
     return json_list_holds(json_get(route_or_rule, "parents"), "mesh");
 }
 
-bool reach_serves_sidecars(const cJSON *reach, const char *service, const char *ns)
+static bool has_host(const cJSON *reach, const char *service, const char *ns)
 {
     char *full_name = build_text("%s.%s.svc.cluster.local", service, ns);
     const cJSON *host;
@@ -24,7 +24,12 @@ bool reach_serves_sidecars(const cJSON *reach, const char *service, const char *
         names_service |= host_covers(host->valuestring, full_name);
     }
     free(full_name);
-    return names_service && has_mesh(reach);
+    return names_service;
+}
+
+bool reach_serves_sidecars(const cJSON *reach, const char *service, const char *ns)
+{
+    return has_host(reach, service, ns) && has_mesh(reach);
 }
 
 /* Does the rule take all requests of a port? */
@@ -56,6 +61,12 @@ bool reach_limits_sidecars(const cJSON *own, const char *service)
         }
     }
     return has_rule && (!has_catch_all || json_bool(own, "rewrites", false));
+}
+
+bool reach_keeps_hosts(const cJSON *own, const cJSON *found, const char *service)
+{
+    return !json_is_empty(json_get(found, "hosts")) &&
+           !has_host(found, service, json_text(found, "ns")) && reach_limits_sidecars(own, service);
 }
 
 const char *reach_sidecars_hint(const cJSON *own)

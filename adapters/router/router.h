@@ -53,6 +53,12 @@ struct router_options {
     struct deviations deviations;
     uint64_t (*random)(void *self); /* 64 random bits; needed only where cookies are made */
     void *random_self;
+    /*
+     * List the objects of a kind that the cluster may lack, in `ns` or everywhere if that is NULL.
+     * The caller frees the list. If this is NULL, there are none.
+     */
+    cJSON *(*list)(void *self, const struct resource *kind, const char *ns);
+    void *list_self;
 };
 
 struct router;

@@ -16,12 +16,9 @@ struct takeover {
     const cJSON *primary; /* NULL if the Canary is new */
     /*
      * The routes of the Canary's kind, by NAME.NAMESPACE. These include at least the one with the
-     * Service's name, and those that lead to the Service.
+     * Service's name, and those that lead to the Service or share a host with the Canary.
      */
     const cJSON *routes;
-    /* List the objects of a kind in `ns`, or everywhere if that is NULL. The caller frees it. */
-    cJSON *(*list)(void *self, const struct resource *kind, const char *ns);
-    void *self;
 };
 
 /* Do pods with these labels match the Service's selector? True if it has no selector. */
@@ -33,6 +30,8 @@ bool takeover_target_serves(const cJSON *target);
  * selects them, and a route if the Canary's route is for a gateway.
  */
 bool takeover_serves_alone(const struct takeover *t);
+/* Is route `a` older than `b`? Of two with the same age, proxies prefer the first by name. */
+bool route_is_older(const cJSON *a, const cJSON *b);
 void takeover_find_losses(const struct takeover *t, struct losses *found);
 
 #endif

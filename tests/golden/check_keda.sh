@@ -21,7 +21,7 @@ kind: ScaledObject
 metadata: {name: web, ${namespace-namespace: shop}}
 spec: {scaleTargetRef: {name: web}, triggers: [{type: prometheus, name: load, metadata: {query: '$2'}}], $1}
 YAML
-    "$coalmine" check app.yaml 2>&1 | grep -o 'CM78[0-3]' | sort -u | xargs
+    "$coalmine" check ./*.yaml 2>&1 | grep -o 'CM78[0-3]' | sort -u | xargs
 }
 
 test_zero_is_reported_only_if_the_primary_has_another_query() {
@@ -31,6 +31,9 @@ test_zero_is_reported_only_if_the_primary_has_another_query() {
     equals "$(findings '' "$own" "load: '$own'")" ''
 }
 test_a_spare_key_is_reported_only_if_the_primary_keeps_the_query_of_the_target() {
+    equals "$(findings 'minReplicaCount: 1' "$own" "old: 'vector(1)'")" ''
+    echo "{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: web-primary, namespace: shop},
+      spec: {scaleTargetRef: {name: web-primary}, triggers: [{type: prometheus, name: load, metadata: {query: '$own'}}]}}" >copy.yaml
     equals "$(findings 'minReplicaCount: 1' "$own" "old: 'vector(1)'")" CM780
     equals "$(findings 'minReplicaCount: 1' "$own" "old: 'vector(1)', load: 'vector(2)'")" ''
     equals "$(findings 'minReplicaCount: 1' "$shared" "old: 'vector(1)'")" ''

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Behind Istio, Gloo or another controller than ingress-nginx, a Canary cuts off no caller without a warning, and is not stopped.
+# Behind Istio, Gloo or another controller than ingress-nginx, a Canary cuts off no caller without a warning.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 
@@ -38,7 +38,26 @@ serve() { # FILE...: start a simulated cluster, write its kubeconfig, and set $u
     url=$(grep -o 'http://[0-9.:]*' <<<"$line")
 }
 create() { jq -n "{apiVersion: \"$1\", $3}" | curl -fsS "$url/apis/$1/$2" -H 'Content-Type: application/json' -d @-; } # VERSION PATH FIELDS
+flaggers_profile() { object apps/v1 Deployment coalmine 'template: {spec: {containers: [{name: coalmine, args: [--profile=flagger-1.44]}]}}' >operator.yaml; }
 release='{at: 10m, deploy: v2}' deletion='{at: 20m, delete: true}'
+
+test_a_single_writer_is_reported_and_not_rendered() {
+    canary istio && application 'name: http' 'volumeMounts: [{name: data, mountPath: /data}]'
+    sed -i 's/replicas: 4/replicas: 1, strategy: {type: Recreate}/; s/spec: {containers/spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: db}}], containers/' app.yaml
+    exits 0 "$coalmine" check ./*.yaml && says 'PersistentVolumeClaim db at the same time [CM718]'
+    exits 1 "$coalmine" render ./*.yaml && says 'PersistentVolumeClaim db at the same time'
+    exits 0 "$coalmine" render --profile flagger-1.44 ./*.yaml
+    sed -i 's/mountPath/readOnly: true, &/' app.yaml
+    exits 0 "$coalmine" check ./*.yaml && does_not_say CM718
+    exits 0 "$coalmine" render ./*.yaml
+}
+test_the_scheme_of_a_traefik_service_is_kept() {
+    application 'name: https, appProtocol: grpc' && canary traefik 'portName: https'
+    exits 0 "$coalmine" check ./*.yaml && says CM633
+    object traefik.io/v1alpha1 TraefikService web 'weighted: {services: [{name: web, port: 80}]}' >route.yaml
+    exits 0 "$coalmine" check ./*.yaml && does_not_say CM633
+    exits 0 "$coalmine" render ./*.yaml && says 'scheme: https'
+}
 
 # ---- Istio ----
 
@@ -46,14 +65,21 @@ virtual_service() { object networking.istio.io/v1beta1 VirtualService "$1" "$2, 
 repeated() { virtual_service web "$1" "$2" && canary istio "$1, $2"; }                                                                                    # PLACES RULE
 public='hosts: [shop.test, www.test], gateways: [public]' both='hosts: [shop.test], gateways: [public, mesh]' shop='match: [{uri: {prefix: /shop/}}]'
 
+test_a_takeover_keeps_paths_and_rewrites_from_internal_callers() {
+    application
+    repeated "$both" "$shop" && finds ''
+    equals "$("$coalmine" render -o json ./*.yaml | jq -c '.items[] | select(.kind == "VirtualService").spec.hosts')" '["shop.test"]'
+    life "$release" 'promoted: v2, event: keeps its hosts'
+    profile=flagger-1.44 life "$release" && does_not_say 'inside the mesh'
+    init 0 && does_not_say CM771
+}
 test_paths_and_rewrites_for_internal_callers_get_a_warning() {
     application
+    repeated "$both" "$shop" && sed -i 's/name: web}/name: shop}/' route-web.yaml && finds 'CM723 CM771'
+    flaggers_profile
     repeated 'hosts: [shop.test]' "$shop" && finds CM771 && says 'use replica-based steps'
     repeated "$both" 'rewrite: {uri: /public/}' && finds CM771
     repeated "$both" "$shop" && finds CM771 && says 'of both your route and the Canary'
-    life "$release" 'promoted: v2, event: inside the mesh'
-    profile=flagger-1.44 life "$release" && does_not_say 'inside the mesh'
-    init 1 && says CM771
 }
 test_routes_that_leave_internal_callers_alone_get_none() {
     application
@@ -73,6 +99,9 @@ test_each_remedy_for_internal_callers_installs_and_releases() {
 }
 test_unnamed_grpc_gets_a_warning() {
     canary istio
+    application '' 'ports: [{name: grpc, containerPort: 80}]' && finds ''
+    object v1 Service web-primary 'selector: {app: web-primary}, ports: [{name: http, port: 80}]' >old.yaml && finds 'CM709 CM772'
+    rm old.yaml && flaggers_profile
     application '' 'readinessProbe: {grpc: {port: 9000}}' && finds ''
     application '' 'ports: [{name: grpc, containerPort: 80}]' && finds CM772
     application '' 'readinessProbe: {grpc: {port: 80}}' && finds CM772
@@ -244,6 +273,7 @@ test_a_route_to_an_upstream_with_a_selector_gets_a_warning() {
     site "$(to mine)"
     upstream mine 'selector: {team: shop}' && finds ''
     upstream mine 'selector: {app: web}' && finds CM775 && does_not_say 'before Gloo'
+    exits 1 "$coalmine" render ./*.yaml && says 'Upstream mine.test misses the primary'
     site "$(to 'mine, namespace: other')" && finds ''
     table web "$(to test-web-80)" && finds ''
 }
@@ -253,9 +283,10 @@ test_lost_http2_or_tls_gets_a_warning() {
     application 'name: http' '' 'gloo.solo.io/h2_service: "true"' && finds CM776
     application 'name: http' '' "gloo.solo.io/upstream_config: '{\"sslConfig\": {}}'" && finds CM776 && says 'with TLS'
     application && upstream test-web-80 '' 'sslConfig: {sni: web}' && finds ''
-    table web "$(to test-web-80)" && finds CM776
+    table web "$(to test-web-80)" && finds ''
+    flaggers_profile && finds CM776
     canary gloo '' 'upstreamRef: {apiVersion: gloo.solo.io/v1, kind: Upstream, name: test-web-80, namespace: test}' && finds ''
-    rm table.yaml && application 'name: grpc'
+    rm table.yaml operator.yaml && application 'name: grpc'
     init 1 --provider gloo && says CM776
 }
 test_conditions_of_a_delegation_must_be_inherited() {

@@ -15,10 +15,10 @@ bool check_cluster(struct check *c, const struct args *args);
 extern const struct resource *const kinds_of_neighbours[];
 /* Kinds that may miss the primary. A cluster may lack any of them. The last has no plural. */
 extern const struct resource kinds_that_select_pods[];
-/* The same for well-known policies of routes and Services. */
-extern const struct resource kinds_that_attach[];
 
 struct cluster_reader;
+/* Read the common policies that attach to routes or Services, if the user may see them. */
+void read_attached_policies(struct cluster_reader *reader, const char *ns);
 /* Read the IngressClasses, if the user may see them. */
 void read_ingress_classes(struct cluster_reader *reader);
 /* Monitors may select the Services of `ns` from any namespace. Reads those that the user may see.

@@ -8,6 +8,7 @@
 #include "adapters/operator/ask/perform.h"
 #include "adapters/router/reach.h"
 #include "adapters/router/takeover.h"
+#include "adapters/workload/scaler_faults.h"
 
 enum { LIST_WAIT_MS = 30000 };
 
@@ -68,6 +69,15 @@ cJSON *loss_search_list(struct loss_search *s, const struct resource *kind, cons
     return list;
 }
 
+cJSON *cluster_list_optional(void *tick, const struct resource *kind, const char *ns)
+{
+    struct loss_search s = {.t = tick, .is_new = true};
+    cJSON *list = loss_search_list(&s, kind, ns);
+
+    losses_release(&s.found); /* the search before the takeover has reported them */
+    return list;
+}
+
 /* ---- the rules of adapters/router ---- */
 
 /* The inputs of those rules. Do not copy this struct, since its parts point to each other. */
@@ -119,15 +129,15 @@ static void inputs_init(struct takeover_inputs *in, struct loss_search *s)
     *in = (struct takeover_inputs){.t = t, .routes = build_object(NULL)};
     requests_init(t, &in->requests);
     in->requests.world.get = cluster_peek;
+    in->requests.router_options.list = list_objects;
+    in->requests.router_options.list_self = s;
     (void)cluster_peek(t, pods_kind(t), t->job->ns, t->spec->target_name, &in->target, NULL);
     if (kind != NULL)
         read_routes(in, kind);
     in->takeover = (struct takeover){.request = &in->requests.router,
                                      .target = in->target,
                                      .primary = t->ask->primary,
-                                     .routes = in->routes,
-                                     .list = list_objects,
-                                     .self = s};
+                                     .routes = in->routes};
 }
 
 static void inputs_release(struct takeover_inputs *in)
@@ -160,10 +170,35 @@ bool application_serves_alone(struct op_tick *t)
     return serves;
 }
 
+/* ---- the rules of adapters/workload ---- */
+
+static void find_keda_losses(struct loss_search *s)
+{
+    struct op_tick *t = s->t;
+    const struct object_spec *o = &t->decoded->objects;
+    const struct scaler_setup setup = {t->spec->provider, t->spec->target_name, o->apex, t->job->ns,
+                                       o->scaler.queries};
+    struct feed *f;
+    cJSON *scaled = NULL;
+    char *name;
+
+    if (o->scaler_kind != SCALER_KEDA)
+        return;
+    f = feed_find(t->op, &RESOURCE_SCALED_OBJECT, false, NULL);
+    name = build_join(o->scaler.name, s->is_new ? "" : "-primary");
+    if (f == NULL || !feed_is_usable(f))
+        s->is_incomplete = true;
+    else if (cluster_peek(t, f->resource, t->job->ns, name, &scaled, NULL) == 0)
+        (s->is_new ? scaler_find_losses : scaler_find_losses_of_copy)(&setup, scaled, &s->found);
+    json_free(scaled);
+    free(name);
+}
+
 /* ---- the search ---- */
 
 static void (*const finders[])(struct loss_search *s) = {
     find_route_losses,
+    find_keda_losses,
 };
 
 void loss_search_run(struct loss_search *s)

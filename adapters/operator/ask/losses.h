@@ -27,6 +27,8 @@ struct feed *loss_search_feed(struct loss_search *s, const struct resource *kind
  * change among them ends the Canary's rest.
  */
 cJSON *loss_search_list(struct loss_search *s, const struct resource *kind, const char *ns);
+/* Do the same outside of a search, for struct router_options. */
+cJSON *cluster_list_optional(void *tick, const struct resource *kind, const char *ns);
 
 /* Run all finders. The caller releases s->found. */
 void loss_search_run(struct loss_search *s);

@@ -6,6 +6,7 @@
 #include "adapters/base/resource.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/protocol.h"
+#include "adapters/router/gloo_upstreams.h"
 #include "adapters/router/route_view.h"
 #include "tools/check/cross/cross.h"
 
@@ -144,7 +145,7 @@ static bool misses_primary(const struct search *s, const struct node *selector)
     const struct version_label label =
         target ? cross_version_label(target) : (struct version_label){0};
 
-    return label.key && node_is(node_get(selector, label.key), label.value);
+    return gloo_selector_misses_primary(selector, label.key, label.value);
 }
 
 /* Report the routes that keep leading to an Upstream if its `selector` misses the primary. */
@@ -157,9 +158,7 @@ static void check_selector(const struct search *s, const char *upstream, uint32_
         const struct node *to = find_destination(s, route, upstream, ns);
 
         if (to != NULL && !is_replaced(s, route) && misses_primary(s, selector))
-            report(s, CM775, route, to,
-                   "first route to an Upstream of your own that has no selector "
-                   "(docs/guides/providers.md#gloo)",
+            report(s, CM775, route, to, GLOO_SELECTOR_HINT,
                    check_text(s->p->c,
                               "%sthe selector of Upstream %s misses the primary of Canary %s, so "
                               "this route answers 503",
@@ -237,13 +236,28 @@ static const char *protocol_of_upstream(const struct search *s, const struct com
     return NULL;
 }
 
+/* Does a route lead to the Upstream that Gloo derives from the Service for the Canary's port? */
+static bool routes_to_discovered(const struct search *s)
+{
+    const char *ns = or_default(cross_text(s->p->x, s->cd->ns), s->p->x->default_ns);
+    const void *const *routes =
+        objects_for(s, ROUTE_TO_UPSTREAM,
+                    check_text(s->p->c, "%s-%s-%s", ns, s->apex, text_at(s->cd->service, "port")));
+
+    return next_object(s, &routes) != NULL;
+}
+
 static void check_protocol(const struct search *s)
 {
     const void *const *list = objects_for(s, UPSTREAM_OF_SERVICE, s->apex);
-    const char *protocol = protocol_of_service(s);
+    const char *protocol = NULL;
 
     for (const struct compared *o; !protocol && (o = next_object(s, &list)) != NULL;)
         protocol = protocol_of_upstream(s, o);
+    if ((protocol != NULL || routes_to_discovered(s)) && !cross_has_flagger_profile(s->p))
+        return; /* the operator copies the settings of that Upstream */
+    if (protocol == NULL)
+        protocol = protocol_of_service(s);
     if (protocol != NULL)
         check_find_at(s->p->c, check_rules[CM776].severity, CM776, s->cd->seat.file, s->cd->line,
                       s->cd->col, ".spec",

@@ -3,6 +3,23 @@
 #include "adapters/manifest/protocol.h"
 #include "tools/check/cross/cross.h"
 
+/* Does the operator copy the scheme of a TraefikService that the Canary takes over? */
+static bool keeps_scheme(struct pass *p, const struct canary_record *cd)
+{
+    const void *const *list = cross_around(
+        p, &p->compared, cd, cross_key(RESOURCE_TRAEFIK_SERVICE.kind, cross_text(p->x, cd->apex)));
+
+    for (const struct compared *o; (o = cross_next_compared(p->x, cd, &list)) != NULL;) {
+        const struct node *first =
+            node_item(node_at(o->root, "spec", "weighted", "services", NULL), 0);
+
+        if (o->name == cd->apex && (node_is(node_get(first, "name"), cross_text(p->x, cd->apex)) ||
+                                    node_is(node_get(first, "scheme"), "https")))
+            return true;
+    }
+    return false;
+}
+
 void cross_check_traefik(struct pass *p, const struct canary_record *cd)
 {
     const struct node *number = node_get(cd->service, "port"), *own;
@@ -13,7 +30,8 @@ void cross_check_traefik(struct pass *p, const struct canary_record *cd)
         return;
     own = cross_service_port(cd, cross_apex_service(p, cd));
     said = cross_port_words(own, cd->service);
-    if (port_only_implies_h2c(said.app_protocol, said.name))
+    if (port_only_implies_h2c(said.app_protocol, said.name) &&
+        (!keeps_scheme(p, cd) || cross_has_flagger_profile(p)))
         check_find_at(p->c, check_rules[CM633].severity, CM633, cd->seat.file, number->line,
                       number->col, ".spec.service.port",
                       check_text(p->c,

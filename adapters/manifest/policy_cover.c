@@ -1,0 +1,42 @@
+#include "adapters/manifest/policy_cover.h"
+
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+
+static size_t count_only_in(const cJSON *names, const cJSON *others)
+{
+    size_t count = 0;
+
+    for (const cJSON *name = names->child; name != NULL; name = name->next)
+        count += !json_list_holds(others, name->valuestring);
+    return count;
+}
+
+/* Check whether `copy` is `name` with `suffix` at any place, as in "shop-primary-allow". */
+static bool is_named_after(const char *copy, const char *name, const char *suffix)
+{
+    const char *at = strstr(copy, suffix);
+    const size_t len = at ? (size_t)(at - copy) : 0;
+
+    return at && strncmp(copy, name, len) == 0 && strcmp(at + strlen(suffix), name + len) == 0;
+}
+
+bool policy_is_covered(const char *name, struct policy_names names, const char *suffix, bool counts)
+{
+    size_t copies;
+
+    for (const cJSON *other = names.after->child; other != NULL; other = other->next) {
+        if (strcmp(other->valuestring, name) == 0 ||
+            is_named_after(other->valuestring, name, suffix))
+            return true;
+    }
+    copies = counts ? count_only_in(names.after, names.before) : 0;
+    return copies > 0 && copies >= count_only_in(names.before, names.after);
+}
+
+void policy_names_release(struct policy_names names)
+{
+    json_free(names.before);
+    json_free(names.after);
+}

@@ -1,0 +1,382 @@
+/* A new Canary copies what it can, stops for a proven loss, and reports the rest. */
+#include "adapters/router/attachment.h"
+#include "tests/support/serving_world.h"
+#include "tests/support/suite.h"
+
+#define OBJECT(api, kind, name, spec)                                                              \
+    "---\n{apiVersion: " api ", kind: " kind ", metadata: {name: " name ", namespace: test}, "     \
+    "spec: {" spec "}}\n"
+#define ISTIO(name, spec) OBJECT("networking.istio.io/v1beta1", "VirtualService", name, spec)
+#define TO_APP "route: [{destination: {host: podinfo}}]"
+#define PREFIX(path) "match: [{uri: {prefix: " path "}}]"
+#define AT(gateways) "hosts: [shop.test], gateways: [" gateways "]"
+
+#define HTTP_ROUTE(name, path)                                                                     \
+    "---\n{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: " name      \
+    ", namespace: test, labels: {tier: staff}}, spec: {parentRefs: [{name: web}], hostnames: "     \
+    "[shop.test], rules: [{matches: [{path: {value: " path "}}], backendRefs: [{name: podinfo, "   \
+    "port: 80}]}]}}\n"
+#define AT_WEB "hosts: [shop.test], gatewayRefs: [{name: web}]"
+#define REF(kind, name) "{kind: " kind ", name: " name "}"
+#define FOR_ROUTE(name) "targetRefs: [" REF("HTTPRoute", name) "]"
+#define SECURITY(name, spec) OBJECT("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", name, spec)
+#define LOGIN(targets) SECURITY("login", "jwt: {providers: []}, " targets)
+#define BY_LABEL "targetSelectors: [{kind: HTTPRoute, matchLabels: {tier: staff}}]"
+#define TLS(name, refs)                                                                            \
+    OBJECT("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, "targetRefs: [" refs "]")
+
+#define UPSTREAM(name, kube, more)                                                                 \
+    OBJECT("gloo.solo.io/v1", "Upstream", name,                                                    \
+           "kube: {serviceName: podinfo, serviceNamespace: test, servicePort: 80, " kube           \
+           "}, " more)
+#define SELECTOR "selector: {app: podinfo}"
+#define TO_UPSTREAM(name) "routes: [{routeAction: {single: {upstream: {name: " name "}}}}]"
+#define SITE(upstream)                                                                             \
+    OBJECT("gateway.solo.io/v1", "VirtualService", "site",                                         \
+           "virtualHost: {" TO_UPSTREAM(upstream) "}")
+#define TABLE(upstream) OBJECT("gateway.solo.io/v1", "RouteTable", "podinfo", TO_UPSTREAM(upstream))
+
+#define SCALED(query, more)                                                                        \
+    OBJECT("keda.sh/v1alpha1", "ScaledObject", "podinfo",                                          \
+           "scaleTargetRef: {name: podinfo}, minReplicaCount: 2, triggers: [{type: prometheus, "   \
+           "name: load, metadata: {query: '" query "'}}], " more)
+#define SCALER(queries)                                                                            \
+    "autoscalerRef: {apiVersion: keda.sh/v1alpha1, kind: ScaledObject, name: podinfo, "            \
+    "primaryScalerQueries: {" queries "}},"
+#define OWN_QUERY "sum(busy{app=\"podinfo\"})"
+#define TRAEFIK(more)                                                                              \
+    OBJECT("traefik.io/v1alpha1", "TraefikService", "podinfo",                                     \
+           "weighted: {services: [{name: podinfo, port: 80, " more "}]}")
+
+static void start(void)
+{
+    setup();
+    opworld_add_kind(&w, &(struct resource){"gateway.solo.io", "v1", "virtualservices",
+                                            "VirtualService", false});
+    for (const struct attaching_kind *kind = attaching_kinds; kind->resource.plural; kind++)
+        opworld_add_kind(&w, &kind->resource);
+    deploy(1, HTTP(80));
+    service("podinfo", "app: podinfo", "{name: http, port: 80}");
+}
+
+static bool has(const struct resource *kind, const char *name, const char *text)
+{
+    return strstr(shown(json_get(get(kind, name), "spec")), text) != NULL;
+}
+
+static void release(int version)
+{
+    deploy(version, HTTP(80));
+    run_until("Succeeded");
+}
+
+/* ---- stops and alerts ---- */
+
+enum result { INSTALLS, ALERTS, STOPS };
+
+/* clang-format off */
+static const struct meeting {
+    enum result result;
+    const char *said; /* with INSTALLS, the reason that must not be reported */
+    const char *provider, *service, *more, *objects;
+} meetings[] = {
+    /* paths at another gateway */
+    {STOPS, "/admin at test/public", "istio", AT("staff, public") ", " PREFIX("/admin"), "",
+     ISTIO("podinfo", AT("staff") ", http: [{" PREFIX("/admin") ", " TO_APP "}]")},
+    {INSTALLS, "serves paths", "istio", AT("staff, public") ", " PREFIX("/admin"), "",
+     ISTIO("podinfo", AT("staff, public") ", http: [{" PREFIX("/admin") ", " TO_APP "}]")},
+    {INSTALLS, "serves paths", "istio", AT("staff, mesh"), "", ISTIO("podinfo", AT("staff") ", http: [{" TO_APP "}]")},
+    {INSTALLS, "serves paths", "istio", AT("staff, public"), "", ""},
+    /* settings of one rule */
+    {STOPS, "/api gets the rewrite of /web", "istio",
+     AT("public") ", rewrite: {uri: /}, match: [{uri: {prefix: /web}}, {uri: {prefix: /api}}]", "",
+     ISTIO("podinfo", AT("public") ", http: [{" PREFIX("/web") ", rewrite: {uri: /}, " TO_APP "}]")
+     ISTIO("api", AT("public") ", http: [{" PREFIX("/api") ", " TO_APP "}]")},
+    {ALERTS, "/api gets the timeout of /web", "istio",
+     AT("public") ", timeout: 5s, match: [{uri: {prefix: /web}}, {uri: {prefix: /api}}]", "",
+     ISTIO("podinfo", AT("public") ", http: [{" PREFIX("/web") ", timeout: 5s, " TO_APP "}]")
+     ISTIO("api", AT("public") ", http: [{" PREFIX("/api") ", " TO_APP "}]")},
+    /* policies of a route */
+    {STOPS, "SecurityPolicy login.test is for HTTPRoute shop", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("shop", "/") LOGIN(FOR_ROUTE("shop"))},
+    {STOPS, "SecurityPolicy login.test", "gatewayapi:v1", AT_WEB, "", HTTP_ROUTE("shop", "/") LOGIN(BY_LABEL)},
+    {STOPS, "AuthPolicy login.test", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("shop", "/") OBJECT("kuadrant.io/v1", "AuthPolicy", "login", "targetRef: " REF("HTTPRoute", "shop"))},
+    {ALERTS, "SecurityPolicy cors.test", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("shop", "/") SECURITY("cors", "cors: {}, " FOR_ROUTE("shop"))},
+    {INSTALLS, "SecurityPolicy", "gatewayapi:v1", AT_WEB, "", HTTP_ROUTE("podinfo", "/") LOGIN(FOR_ROUTE("podinfo"))},
+    {INSTALLS, "SecurityPolicy", "gatewayapi:v1", AT_WEB, "", HTTP_ROUTE("podinfo", "/") LOGIN(BY_LABEL)},
+    {INSTALLS, "SecurityPolicy", "gatewayapi:v1", AT_WEB ", apex: {labels: {tier: staff}}", "",
+     HTTP_ROUTE("shop", "/") LOGIN(BY_LABEL)},
+    {INSTALLS, "SecurityPolicy", "gatewayapi:v1", AT_WEB, "", HTTP_ROUTE("shop", "/admin") LOGIN(FOR_ROUTE("shop"))},
+    {INSTALLS, "SecurityPolicy", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("shop", "/") LOGIN("targetRefs: [" REF("HTTPRoute", "shop") ", " REF("HTTPRoute", "podinfo") "]")},
+    {INSTALLS, "SecurityPolicy", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("shop", "/") LOGIN(FOR_ROUTE("shop")) SECURITY("second", "jwt: {}, " FOR_ROUTE("podinfo"))},
+    /* policies of the Service */
+    {STOPS, "BackendTLSPolicy tls.test", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("podinfo", "/") TLS("tls", REF("Service", "podinfo") ", " REF("Service", "podinfo-primary"))},
+    {ALERTS, "BackendTLSPolicy tls.test", "gatewayapi:v1", AT_WEB, "", TLS("tls", REF("Service", "podinfo"))},
+    {ALERTS, "HealthCheckPolicy check.test", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("podinfo", "/") OBJECT("networking.gke.io/v1", "HealthCheckPolicy", "check", "targetRef: " REF("Service", "podinfo"))},
+    {INSTALLS, "BackendTLSPolicy", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("podinfo", "/") TLS("tls", REF("Service", "podinfo"))
+     TLS("sides", REF("Service", "podinfo-primary") ", " REF("Service", "podinfo-canary"))},
+    {INSTALLS, "BackendTLSPolicy", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("podinfo", "/") TLS("tls", "{kind: Service, name: podinfo, sectionName: admin}")},
+    {INSTALLS, "BackendTLSPolicy", "kubernetes", "", "", HTTP_ROUTE("podinfo", "/") TLS("tls", REF("Service", "podinfo"))},
+    /* Gloo's selectors */
+    {STOPS, "Upstream mine.test misses the primary", "gloo", "", "", UPSTREAM("mine", SELECTOR, "") SITE("mine")},
+    {STOPS, "Upstream mine.test misses the primary", "kubernetes", "", "", UPSTREAM("mine", SELECTOR, "") SITE("mine")},
+    {ALERTS, "before Gloo 1.22", "gloo", "", "", UPSTREAM("test-podinfo-80", SELECTOR, "") SITE("test-podinfo-80")},
+    {INSTALLS, "misses the primary", "gloo", "", "", UPSTREAM("mine", "selector: {team: shop}", "") SITE("mine")},
+    {INSTALLS, "misses the primary", "gloo", "", "", UPSTREAM("mine", SELECTOR, "") SITE("other")},
+    {INSTALLS, "misses the primary", "gloo", "", "upstreamRef: {apiVersion: gloo.solo.io/v1, kind: Upstream, name: mine},",
+     UPSTREAM("mine", SELECTOR, "") TABLE("mine")},
+    /* KEDA and Traefik */
+    {ALERTS, "idleReplicaCount", "kubernetes", "", SCALER(""), SCALED(OWN_QUERY, "idleReplicaCount: 0")},
+    {ALERTS, "does not call", "contour", "", SCALER(""), SCALED("sum(rq{cluster=\"test_podinfo_80\"})", "")},
+    {INSTALLS, "ScaledObject podinfo.test", "contour", "", SCALER(""), SCALED(OWN_QUERY, "")},
+    {ALERTS, "without TLS", "traefik", "portName: https, appProtocol: grpc", "", ""},
+    {INSTALLS, "without TLS", "traefik", "portName: https, appProtocol: grpc", "", TRAEFIK("")},
+};
+/* clang-format on */
+
+static void expect_stop(const char *said)
+{
+    const cJSON *in_sync;
+
+    run_until("Initializing");
+    in_sync = condition_find(json_get(get(&RESOURCE_CANARY, "podinfo"), "status"), "InSync");
+    ck_assert_msg(strstr(json_text(in_sync, "message"), said), "%s", shown(in_sync));
+    ck_assert_ptr_null(get(&RESOURCE_SERVICE, "podinfo-canary"));
+    ck_assert_ptr_null(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"));
+}
+
+START_TEST(a_new_canary_stops_only_for_a_proven_loss)
+{
+    const struct meeting *m = &meetings[_i];
+
+    if (*m->objects != '\0')
+        apply("%s", m->objects);
+    canary(m->provider, m->service, m->more);
+    if (m->result == STOPS) {
+        expect_stop(m->said);
+        return;
+    }
+    run_until("Initialized");
+    ck_assert_msg(opworld_events_hold(&w, m->said) == (m->result == ALERTS), "%.3000s",
+                  strbuf_str(&w.log));
+}
+END_TEST
+
+START_TEST(flaggers_profile_stops_for_none)
+{
+    const struct meeting *m = &meetings[_i];
+
+    if (m->result != STOPS)
+        return;
+    w.options.deviations = PROFILE_FLAGGER_1_44;
+    apply("%s", m->objects);
+    canary(m->provider, m->service, m->more);
+    run_until("Initialized");
+}
+END_TEST
+
+#define NEIGHBOUR                                                                                  \
+    ISTIO("api", AT("public") ", http: [{" PREFIX("/api") ", route: [{destination: {host: api}}]}]")
+#define ROOT ISTIO("podinfo", AT("public") ", http: [{" TO_APP "}]")
+
+START_TEST(an_ab_rule_stops_only_if_its_route_is_older)
+{
+    apply("%s", _i ? ROOT : NEIGHBOUR);
+    opworld_run_for(&w, MINUTE);
+    apply("%s", _i ? NEIGHBOUR : ROOT);
+    canary("istio", AT("public"), "");
+    opworld_patch(&w, CANARY,
+                  "{\"spec\": {\"analysis\": {\"match\": [{\"headers\": {\"x-beta\": {\"exact\": "
+                  "\"1\"}}}]}}}");
+    if (_i) {
+        expect_stop("VirtualService api.test is younger");
+        opworld_delete(&w, "/apis/networking.istio.io/v1beta1/namespaces/test/virtualservices/api");
+    }
+    run_until("Initialized");
+}
+END_TEST
+
+START_TEST(a_late_policy_is_reported_at_rest_and_stops_no_release)
+{
+    apply(HTTP_ROUTE("podinfo", "/"));
+    canary("gatewayapi:v1", AT_WEB, "");
+    w.later_yaml = TLS("tls", REF("Service", "podinfo"));
+    w.later_ms = 2 * MINUTE;
+    run_until("Initialized");
+    ck_assert_ptr_nonnull(strstr(shown(routed()), "BackendTLSPolicy tls.test"));
+    expect_no_writes();
+    release(2);
+    apply(TLS("tls", REF("Service", "podinfo-primary") ", " REF("Service", "podinfo-canary")));
+    run_until("Succeeded");
+    ck_assert_ptr_null(strstr(shown(routed()), "BackendTLSPolicy"));
+}
+END_TEST
+
+START_TEST(a_canary_that_finds_a_primary_is_installed)
+{
+    apply(HTTP_ROUTE("podinfo", "/") TLS("tls", REF("Service", "podinfo")));
+    apply("{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo-primary, namespace: "
+          "test}, spec: {replicas: 4, selector: {matchLabels: {app: podinfo-primary}}, template: "
+          "{metadata: {labels: {app: podinfo-primary, team: shop}, annotations: {flagger-id: a}}, "
+          "spec: {containers: [{name: app, image: 'podinfo:1', ports: [" HTTP(80) "]}]}}}}");
+    canary("gatewayapi:v1", AT_WEB, "");
+    run_until("Initialized");
+    ck_assert(opworld_events_hold(&w, "BackendTLSPolicy tls.test"));
+}
+END_TEST
+
+/* The cluster has Envoy Gateway's kinds, but not BackendTLSPolicy. The role has neither. */
+START_TEST(a_missing_permission_is_named_but_a_missing_kind_is_not)
+{
+    setup();
+    opworld_add_kind(&w, &attaching_kinds[0].resource);
+    w.user = "operator";
+    apply("{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: some}, "
+          "rules: [{apiGroups: ['', apps, autoscaling, flagger.app, coordination.k8s.io], "
+          "resources: ['*'], verbs: ['*']}, {apiGroups: [gateway.networking.k8s.io], resources: "
+          "[httproutes], verbs: ['*']}]}");
+    apply("{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: "
+          "some}, roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: some}, "
+          "subjects: [{kind: User, name: operator}]}");
+    deploy(1, HTTP(80));
+    apply(HTTP_ROUTE("shop", "/"));
+    canary("gatewayapi:v1", AT_WEB, "");
+    run_until("Initialized");
+    ck_assert_msg(strstr(shown(routed()), "securitypolicies.gateway.envoyproxy.io"), "%s\n%.3000s",
+                  shown(routed()), strbuf_str(&w.log));
+    ck_assert_ptr_null(strstr(shown(routed()), "backendtlspolicies"));
+    ck_assert_uint_eq(w.refusals, 0);
+    expect_no_writes();
+}
+END_TEST
+
+/* ---- copies ---- */
+
+/* clang-format off */
+static const struct copy {
+    const char *provider, *port, *service, *more, *objects;
+    const struct resource *kind;
+    const char *name, *new, *old; /* a part of that object's spec, after a new and an old takeover */
+} copies[] = {
+    {"istio", "name: http", AT("public, mesh") ", " PREFIX("/shop"), "",
+     ISTIO("podinfo", AT("public, mesh") ", http: [{" PREFIX("/shop") ", " TO_APP "}]"),
+     &RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"hosts\":[\"shop.test\"]", "\"hosts\":[\"shop.test\",\"podinfo\"]"},
+    {"istio", "", "", "", "", &RESOURCE_SERVICE, "podinfo-canary", "\"name\":\"auto\"", "\"name\":\"http\""},
+    {"traefik", "name: https", "portName: https, appProtocol: grpc", "", TRAEFIK(""),
+     &RESOURCE_TRAEFIK_SERVICE, "podinfo", "\"scheme\":\"https\"", "\"scheme\":\"h2c\""},
+    {"gloo", "name: http", "", "", UPSTREAM("test-podinfo-80", "", "useHttp2: true, sslConfig: {sni: a}") TABLE("test-podinfo-80"),
+     &RESOURCE_GLOO_UPSTREAM, "test-podinfo-canaryupstream-80", "80},\"sslConfig\":{\"sni\":\"a\"},\"useHttp2\":true}", "80}}"},
+    {"gloo", "name: http", "", "", UPSTREAM("mine", "", "useHttp2: true"),
+     &RESOURCE_GLOO_UPSTREAM, "test-podinfo-primaryupstream-80", "80},\"useHttp2\":true}", "80}}"},
+    {"kubernetes", "name: http", "", SCALER("typo: 'vector(1)'"), SCALED(OWN_QUERY, ""),
+     &RESOURCE_SCALED_OBJECT, "podinfo-primary", "app=\\\"podinfo-primary\\\"", "app=\\\"podinfo\\\""},
+    /* setups that must stay as they are */
+    {"istio", "name: http", AT("public, mesh"), "", ISTIO("podinfo", AT("public, mesh") ", http: [{" TO_APP "}]"),
+     &RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"shop.test\",\"podinfo\"", "\"shop.test\",\"podinfo\""},
+    {"istio", "", "trafficPolicy: {connectionPool: {http: {h2UpgradePolicy: UPGRADE}}}", "", "",
+     &RESOURCE_SERVICE, "podinfo-primary", "\"name\":\"http\"", "\"name\":\"http\""},
+    {"contour", "", "", "", "", &RESOURCE_SERVICE, "podinfo-primary", "\"name\":\"http\"", "\"name\":\"http\""},
+    {"traefik", "name: https", "portName: https, appProtocol: grpc", "", TRAEFIK("scheme: h2c"),
+     &RESOURCE_TRAEFIK_SERVICE, "podinfo", "\"scheme\":\"h2c\"", "\"scheme\":\"h2c\""},
+    {"gloo", "name: http", "", "", UPSTREAM("unused", "", "sslConfig: {}") UPSTREAM("mine", "", "") SITE("mine"),
+     &RESOURCE_GLOO_UPSTREAM, "test-podinfo-primaryupstream-80", "80}}", "80}}"},
+    {"kubernetes", "name: http", "", SCALER("load: '" OWN_QUERY "'"), SCALED(OWN_QUERY, ""),
+     &RESOURCE_SCALED_OBJECT, "podinfo-primary", "app=\\\"podinfo\\\"", "app=\\\"podinfo\\\""},
+};
+/* clang-format on */
+
+static void install(const struct copy *c)
+{
+    char *port = build_text("{port: 80, %s}", c->port);
+
+    opworld_delete(&w, "/api/v1/namespaces/test/services/podinfo");
+    service("podinfo", "app: podinfo", port);
+    if (*c->objects != '\0')
+        apply("%s", c->objects);
+    canary(c->provider, c->service, c->more);
+    run_until("Initialized");
+    free(port);
+}
+
+static void expect_through_a_release(const struct copy *c, const char *text)
+{
+    ck_assert_msg(has(c->kind, c->name, text), "%s", shown(get(c->kind, c->name)));
+    expect_no_writes();
+    release(2);
+    ck_assert_msg(has(c->kind, c->name, text), "%s", shown(get(c->kind, c->name)));
+}
+
+START_TEST(a_new_takeover_keeps_what_it_found)
+{
+    install(&copies[_i]);
+    expect_through_a_release(&copies[_i], copies[_i].new);
+}
+END_TEST
+
+START_TEST(an_older_takeover_gets_no_copy)
+{
+    w.options.deviations = PROFILE_FLAGGER_1_44;
+    install(&copies[_i]);
+    w.options.deviations = PROFILE_DEFAULT;
+    release(3);
+    expect_through_a_release(&copies[_i], copies[_i].old);
+    ck_assert(opworld_events_hold(&w, "matches no trigger") ==
+              (strstr(copies[_i].more, "typo") != NULL));
+}
+END_TEST
+
+START_TEST(a_port_that_needs_a_name_beside_discovered_ones_is_called_auto)
+{
+    deploy(1, HTTP(80) ", {name: admin, containerPort: 81}");
+    install(&(struct copy){.provider = "istio",
+                           .port = "",
+                           .service = "portDiscovery: true",
+                           .more = "",
+                           .objects = ""});
+    ck_assert(has(&RESOURCE_SERVICE, "podinfo", "\"name\":\"auto\""));
+    ck_assert(has(&RESOURCE_SERVICE, "podinfo-primary", "\"name\":\"auto\""));
+    expect_no_writes();
+}
+END_TEST
+
+START_TEST(a_deleted_upstream_gets_the_protocol_of_the_other_side)
+{
+    apply(UPSTREAM("mine", "", "useHttp2: true"));
+    canary("gloo", "", "");
+    run_until("Initialized");
+    opworld_delete(&w, "/apis/gloo.solo.io/v1/namespaces/test/upstreams/mine");
+    opworld_delete(&w, "/apis/gloo.solo.io/v1/namespaces/test/upstreams/"
+                       "test-podinfo-canaryupstream-80");
+    run_until("Initialized");
+    ck_assert(has(&RESOURCE_GLOO_UPSTREAM, "test-podinfo-canaryupstream-80", "useHttp2"));
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("stops", .setup = start, .teardown = teardown),
+    TEST_EACH(a_new_canary_stops_only_for_a_proven_loss, meetings),
+    TEST_EACH(flaggers_profile_stops_for_none, meetings),
+    TEST_TIMES(an_ab_rule_stops_only_if_its_route_is_older, 2),
+    TEST(a_late_policy_is_reported_at_rest_and_stops_no_release),
+    TEST(a_canary_that_finds_a_primary_is_installed),
+    GROUP("permissions", .teardown = teardown),
+    TEST(a_missing_permission_is_named_but_a_missing_kind_is_not),
+    GROUP("copies", .setup = start, .teardown = teardown),
+    TEST_EACH(a_new_takeover_keeps_what_it_found, copies),
+    TEST_EACH(an_older_takeover_gets_no_copy, copies),
+    TEST(a_port_that_needs_a_name_beside_discovered_ones_is_called_auto),
+    TEST(a_deleted_upstream_gets_the_protocol_of_the_other_side),
+};
+
+int main(void)
+{
+    return suite_run("takeover losses", tests, COUNT(tests));
+}
