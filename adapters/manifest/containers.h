@@ -16,6 +16,8 @@ int64_t containers_delay_s(const struct node *pod);
  * if it is above a million seconds, which counts as "never".
  */
 int64_t containers_raised_deadline_s(const struct node *deployment);
+/* Return the value of the option `name` in a container's list of arguments, or NULL. */
+const char *containers_option(const struct node *args, const char *name);
 /* If `pod` is the operator's spec, return the value of its option `name`. Otherwise NULL. */
 const char *containers_operator_option(const struct node *pod, const char *name);
 
