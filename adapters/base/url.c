@@ -321,8 +321,8 @@ const char *url_join_path(struct arena *arena, const char *base, const char *mor
 
 /* ---- queries ---- */
 
-/* A part of a query, decoded. NULL on a bad escape. */
-static char *query_unescape(struct arena *arena, const char *s, size_t len)
+/* A part of a URL, decoded, with `plus` for each +. NULL on a bad escape. */
+static char *unescape(struct arena *arena, const char *s, size_t len, char plus)
 {
     char *out = arena_alloc(arena, len + 1);
     size_t n = 0;
@@ -330,7 +330,7 @@ static char *query_unescape(struct arena *arena, const char *s, size_t len)
     if (!out || find_bad_escape(arena, s, len))
         return NULL;
     for (size_t i = 0; i < len; i++) {
-        char c = s[i] == '+' ? ' ' : s[i];
+        char c = s[i] == '+' ? plus : s[i];
 
         if (c == '%') {
             c = (char)(hex_digit(s[i + 1]) << 4 | hex_digit(s[i + 2]));
@@ -340,6 +340,16 @@ static char *query_unescape(struct arena *arena, const char *s, size_t len)
     }
     out[n] = '\0';
     return out;
+}
+
+static char *query_unescape(struct arena *arena, const char *s, size_t len)
+{
+    return unescape(arena, s, len, ' ');
+}
+
+const char *url_decoded_path(struct arena *arena, const struct url *u)
+{
+    return *u->path ? unescape(arena, u->path, strlen(u->path), '+') : "/";
 }
 
 void url_query_add(struct arena *arena, struct url_query *q, const char *key, const char *value)

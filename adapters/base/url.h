@@ -36,6 +36,8 @@ const char *url_string(struct arena *arena, const struct url *u, bool redact);
 /* `base` and `more` (escaped) joined by one slash, dots and doubled slashes resolved, as
  * path.Join. */
 const char *url_join_path(struct arena *arena, const char *base, const char *more);
+/* The path as a server decodes it; "/" for an empty one. NULL when memory is out. */
+const char *url_decoded_path(struct arena *arena, const struct url *u);
 /* `s` as a part of a query: blank is +, the rest percent-encoded. */
 void url_add_query_escaped(struct strbuf *b, const char *s, size_t len);
 

@@ -16,4 +16,4 @@ faults: [{fail: hook, to: 1h, outcome: denied}]
 expect:
   phase: Succeeded
   states: [{at: 59m, phase: Progressing, canaryWeight: 25, failedChecks: 0}]
-  events: [{text: "/until the operator allows this: the operator's settings forbid it/", count: 1}]
+  events: [{text: "/until this is allowed: the operator's settings forbid it/", count: 1}]

@@ -67,6 +67,11 @@ same() { # FOLDER CHART VALUES...
 }
 same base coalmine --set 'providers={}'
 same loadtester loadtester
+# The cluster deletes a token's Secret that names no account.
+mkdir "$dir/renamed"
+echo "{namePrefix: a-, namespace: shop, resources: [$(realpath --relative-to "$dir/renamed" $folder/loadtester)]}" >"$dir/renamed/kustomization.yaml"
+[ "$(kubectl kustomize "$dir/renamed" | grep -cE '^ +(name|secretName|kubernetes.io/service-account.name): a-loadtester-key$')" = 4 ] ||
+    fail "a namePrefix separates the load tester's key from its account or its volume"
 while read -r overlay mesh rights server; do
     values=(--set "meshProvider=$mesh" --set "providers={$rights}")
     [ "$server" != own ] || values+=(--set prometheus.install=true)

@@ -495,7 +495,7 @@ static const struct way_out {
     [FOR_WARM_UP]      = {deploy_slow_version, "warming up", do_nothing},
     [FOR_NEXT_CHECK]   = {forgive_one_check, "its next check", do_nothing},
     [FOR_LATE_DATA]    = {deploy_with_late_data, "the newest data", do_nothing},
-    [FOR_PERMISSION]   = {use_alert_provider_of_another_team, "the operator's setting", share_namespace},
+    [FOR_PERMISSION]   = {use_alert_provider_of_another_team, "a setting changed", share_namespace},
 };
 /* clang-format on */
 

@@ -60,9 +60,11 @@ const char *gate_effect(const struct outlook *o, uint32_t gate, bool open);
 /*
  * Open or close a gate, as a POST to the load tester's /gate/open or /gate/close would inside the
  * cluster. With `once`, the gate opens for one release only. Returns 0 or -Exxx.
+ * `user` sends the request, and `own` reads the load tester's key. So behind a login, an approver
+ * needs no access to that key, with which they could run commands.
  */
-int gate_turn(const struct outlook *o, struct kube_client *kube, uint32_t gate, enum action a,
-              bool once, struct kube_error *reterr);
+int gate_turn(const struct outlook *o, struct kube_client *user, struct kube_client *own,
+              uint32_t gate, enum action a, bool once, struct kube_error *reterr);
 
 /* A gate that a load tester in the cluster keeps, reached through the API server. */
 struct gate_place {

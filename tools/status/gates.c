@@ -1,10 +1,13 @@
 /* The gates that a load tester keeps: where they are, what they open, and how they are turned. */
 #include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/url.h"
 #include "adapters/base/words.h"
+#include "adapters/hook/signature.h"
 #include "adapters/operator/stored.h"
 #include "tools/status/actions.h"
 
@@ -184,10 +187,53 @@ struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, u
     return got;
 }
 
-int gate_turn(const struct outlook *o, struct kube_client *kube, uint32_t gate, enum action a,
-              bool once, struct kube_error *reterr)
+/*
+ * Ask the load tester what a request must be signed with. The texts are in the outlook's arena, and
+ * NULL if it wants no signature or does not answer.
+ */
+static struct challenge ask_for_challenge(const struct outlook *o, struct kube_client *kube,
+                                          const struct hook_spec *hook)
 {
-    const char *path = gate_path(o->arena, &o->canary.spec.analysis.hooks[gate], action_name(a));
+    const char *path = gate_path(o->arena, hook, "state");
+    cJSON *body = gate_body(o), *answer = NULL;
+    struct challenge challenge = {0};
+    struct kube_error error = {0};
+
+    if (path && kube_post_path(kube, path, body, &answer, &error) == 0 &&
+        json_str(answer, "secret"))
+        challenge = (struct challenge){arena_strdup(o->arena, json_text(answer, "secret")),
+                                       arena_strdup(o->arena, json_text(answer, "time"))};
+    json_free(answer);
+    json_free(body);
+    return challenge;
+}
+
+/* Return `path`, which leads to /gate/VERB, with the signature of `body`; or NULL with *reterr. */
+static const char *with_signature(struct arena *arena, struct kube_client *kube,
+                                  struct challenge challenge, const char *path, const char *verb,
+                                  const cJSON *body, struct kube_error *reterr)
+{
+    char *text = json_print(body);
+    const struct signed_request request = {"POST", arena_printf(arena, "/gate/%s", verb), text,
+                                           text ? strlen(text) : 0};
+    const char *why = "out of memory", *signature = NULL;
+
+    if (text && request.path)
+        signature = signature_for(arena, kube, challenge, &request, &why);
+    free(text);
+    if (signature)
+        return arena_printf(arena, "%s?" SIGNATURE_PARAMETER "=%s", path, signature);
+    reterr->reason = KUBE_FORBIDDEN;
+    snprintf(reterr->message, sizeof reterr->message, "%s", why);
+    return NULL;
+}
+
+int gate_turn(const struct outlook *o, struct kube_client *user, struct kube_client *own,
+              uint32_t gate, enum action a, bool once, struct kube_error *reterr)
+{
+    const struct hook_spec *hook = &o->canary.spec.analysis.hooks[gate];
+    const char *path = gate_path(o->arena, hook, action_name(a));
+    const struct challenge challenge = ask_for_challenge(o, user, hook);
     cJSON *body = gate_body(o);
     char checksum[16];
     int rc;
@@ -199,7 +245,9 @@ int gate_turn(const struct outlook *o, struct kube_client *kube, uint32_t gate, 
         if (is_same_text(gate_once_for(o, gate), "this"))
             build_set(body, "onlyRevision", build_given(o->release));
     }
-    rc = path ? kube_post_path(kube, path, body, NULL, reterr) : -EINVAL;
+    if (path && challenge.secret)
+        path = with_signature(o->arena, own, challenge, path, action_name(a), body, reterr);
+    rc = path ? kube_post_path(user, path, body, NULL, reterr) : -EINVAL;
     json_free(body);
     return rc;
 }

@@ -46,6 +46,7 @@ struct line {
     size_t count;
     uint64_t task;
     bool slow; /* a wait for this line has timed out, and nothing was delivered since */
+    bool is_denied; /* a load tester has denied its last call, and an Event has said so */
 };
 
 struct alert_queue {
@@ -111,8 +112,13 @@ static void call_hook(struct line *l, struct alert *a)
 
     hook_perform(&a->hook, l->op->o.web, l->op->o.clock, a->arena, &answer);
     l->slow = l->slow && !answer.ok;
-    if (!answer.ok)
+    /* One Event for all denied calls in a row, because a Canary may send few. */
+    if (answer.is_denied && !l->is_denied)
+        lose(l->op, a->events, &a->about,
+             or_no_memory(arena_printf(a->arena, "%s: %s", a->who, answer.text)), a->arena);
+    else if (!answer.ok)
         op_log(l->op, LEVEL_FAULT, HERE, NULL, "%s: %s", a->who, answer.text);
+    l->is_denied = answer.is_denied;
 }
 
 static void forget(struct line *l)
@@ -149,7 +155,7 @@ static void run(void *arg)
         cond_notify(o->o.tasks, &o->tell->told);
     }
     l->task = 0;
-    if (!l->slow)
+    if (!l->slow && !l->is_denied)
         forget(l);
     o->tell->alerts->calls -= calls;
     begin_next(o, ns);
@@ -373,7 +379,8 @@ bool alert_queue_add_call(struct op_tick *t, const struct hook_call *call)
         return false;
     }
     *a = (struct alert){.arena = arena, .hook = *call, .who = who};
-    a->about.ns = copy(arena, t->job->ns);
+    canary_of(t, arena, &a->about);
+    a->events = event_queue_of(t->job)->events;
     a->hook.url = copy(arena, call->url);
     a->hook.timeout = copy(arena, call->timeout);
     a->hook.body = copy(arena, call->body);

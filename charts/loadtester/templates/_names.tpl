@@ -22,6 +22,10 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 
 {{- define "loadtester.metadata" -}}
 name: {{ include "loadtester.fullname" . }}
+{{ include "loadtester.namespace-and-labels" . }}
+{{- end -}}
+
+{{- define "loadtester.namespace-and-labels" -}}
 namespace: {{ .Release.Namespace }}
 labels:
   {{- include "loadtester.selector" . | nindent 2 }}
@@ -33,6 +37,16 @@ labels:
 
 {{- define "loadtester.account" -}}
 {{- default (include "loadtester.fullname" .) .Values.serviceAccountName -}}
+{{- end -}}
+
+{{- /* The name of the Secret with the key, and of its ServiceAccount; nothing if calls need no signature. */ -}}
+{{- define "loadtester.key" -}}
+{{- if ne (toString .Values.allowUnsigned) "true" }}{{ include "loadtester.fullname" . }}-key{{ end -}}
+{{- end -}}
+
+{{- /* Whether `env` has a token, which takes the place of signatures. */ -}}
+{{- define "loadtester.has-token" -}}
+{{- range .Values.env }}{{ if eq .name "LOADTESTER_TOKEN" }}true{{ end }}{{ end -}}
 {{- end -}}
 
 {{- /* A values file of Flagger may name its image: then ours is meant. */ -}}

@@ -97,7 +97,10 @@ docs/reference/load-tester.md)
     echo 'syntax = "proto3";' >health.proto
     start loadtester 'listening on port' coalmine loadtester --port 0 --address 127.0.0.1
     port=$(grep -om 1 'listening on port [0-9]*' .loadtester)
-    curl() { command curl --fail --noproxy '*' --connect-to "loadtester.test:80:127.0.0.1:${port##* }" "$@"; }
+    kubectl() { # this shell stands for the load tester's pod
+        [ "${3-}" = exec ] || { command kubectl "$@"; return; }
+        "${6:?}" --fail --noproxy '*' --connect-to "localhost:8080:127.0.0.1:${port##* }" "${@:7}"
+    }
     ;;
 docs/operations/ui.md) another podinfo default ;;
 esac
