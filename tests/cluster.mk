@@ -10,7 +10,7 @@ LONELY_DRIVES := $(patsubst %,tests/cluster/drives/%.sh,kustomize many)
 # installs two charts for the whole cluster, as users do
 LAST_DRIVE := tests/cluster/drives/migrate.sh
 # backup.sh, gitops.sh and the drives that send requests to pods are played on a network of their own
-CLUSTER_DRIVES = $(LONG_DRIVES) $(filter-out $(LONG_DRIVES) $(LONELY_DRIVES) $(LAST_DRIVE) %/traffic.sh %/shares.sh %/leave-nginx.sh %/route-filters.sh %/idle-ingress.sh %/testers.sh %/dashboard.sh %/from-argo.sh %/gitops.sh %/backup.sh,$(sort $(wildcard tests/cluster/drives/*.sh))) \
+CLUSTER_DRIVES = $(LONG_DRIVES) $(filter-out $(LONG_DRIVES) $(LONELY_DRIVES) $(LAST_DRIVE) %/traffic.sh %/shares.sh %/leave-nginx.sh %/route-filters.sh %/idle-ingress.sh %/testers.sh %/dashboard.sh %/signatures.sh %/from-argo.sh %/gitops.sh %/backup.sh,$(sort $(wildcard tests/cluster/drives/*.sh))) \
 	$(foreach drive,$(LONELY_DRIVES) $(LAST_DRIVE),-- $(drive))
 
 .PHONY: cluster-programs cluster-check cluster-measure release-check

@@ -1,0 +1,166 @@
+#!/usr/bin/env bash
+# The load tester's chart is upgraded from 0.19.0, before and after the operator, and the cluster's own controller fills the key's Secret.
+# The load tester runs as a process with its Deployment's arguments. The API server reaches it at a pod's address, so this needs
+# tests/cluster/netns. The upgrade runs while 0.19.0 is the last release; LAST_RELEASE names its binary, or Git's history has it.
+# shellcheck source=tests/cluster/drive.sh
+. "$(dirname "$0")/../drive.sh"
+# shellcheck source=../../support/page.sh
+. "$root/tests/support/page.sh"
+export KUBECONFIG=$config
+skip() { echo "skipped $ns: $*"; exit 77; }
+[ "$(ip -o route get 10.128.0.7 2>/dev/null | cut -d' ' -f1)" = local ] || skip "pods have no addresses outside tests/cluster/netns"
+upgrades=false
+if [ "$("$root/scripts/last-release" --version)" = 0.19.0 ]; then
+    upgrades=true
+    last=${LAST_RELEASE:-$("$root/scripts/build-last-release")} || skip "the last release cannot be built"
+    git -C "$root" archive "$("$root/scripts/last-release")" charts crds | tar -x -C "$dir" || skip "Git lacks the last release"
+fi
+port=$("$cluster/free_port") tester='' operator='' operator_words=()
+# curl takes every name below localhost for loopback, and the dashboard takes this one for a Service.
+url=http://signing.localhost:$port
+
+chart() { helm upgrade --install loadtester "$@" -n "$ns"; } # FOLDER [OPTION]...
+key() { get secret loadtester-key '{.data.token}' | base64 -d; }
+has_key() { [ -n "$(key)" ]; }
+start_tester() { # BINARY: as the kubelet would
+    local -a args
+    # A Deployment's old pod serves until the new one does. Here they share a port, so the operator stops meanwhile.
+    [ -z "$tester" ] || { stop "$operator"; stop "$tester"; }
+    readarray -t args < <(get deployment loadtester '{range .spec.template.spec.containers[0].args[*]}{@}{"\n"}{end}')
+    if [[ ${args[*]} = *--key-file* ]]; then
+        await 60 "the cluster fills the Secret" has_key
+        key >"$dir/token"
+    fi
+    args=("${args[@]/--port=8080/--port=$port}")
+    "$1" loadtester "${args[@]/\/etc\/coalmine\/key/$dir}" >>"$dir/loadtester.log" 2>&1 &
+    tester=$!
+    pids+=("$tester")
+    await 60 "the load tester's port" curl -sf --noproxy '*' "$url/healthz"
+    [ ${#operator_words[@]} = 0 ] || start_operator "${operator_words[@]}"
+}
+start_operator() { # BINARY [OPTION]...
+    [ -z "$operator" ] || stop "$operator" 2>/dev/null
+    operator_words=("$@")
+    "$1" operator --kubeconfig "$mine" --mesh-provider kubernetes --metrics-server "$PROMETHEUS" --port "$("$cluster/free_port")" "${@:2}" \
+        2>>"$dir/operator.log" &
+    operator=$!
+    pids+=("$operator")
+}
+application() { # NAME TYPE-OF-ITS-TEST ITERATIONS
+    deployment "$1" app:1
+    canary "$1" kubernetes "iterations: $3, webhooks: [{name: test, type: $2, url: \"$url/\", metadata: {type: bash, cmd: \"echo >>$dir/$1.ran\"}}]"
+}
+from_another_pod() { # PATH
+    curl -s -o /dev/null -w '%{http_code}' --noproxy '*' --interface 10.128.0.7 -H 'Host: localhost:8080' "http://127.0.0.1:$port$1" \
+        -d "{\"name\": \"gated\", \"namespace\": \"$ns\", \"metadata\": {\"type\": \"bash\", \"cmd\": \"true\"}}"
+}
+rights "$ns" --set 'providers={kubernetes}' --set ui.enabled=true --set ui.login.container.name=login --set 'ui.login.groups={approvers}'
+dashboard=127.0.0.1:$("$cluster/free_port")
+start_new_operator() {
+    start_operator "$build/coalmine" --namespace "$ns" --ui-address "$dashboard" --ui-user-header X-Forwarded-User
+}
+
+if $upgrades; then
+    chart "$dir/charts/loadtester" >/dev/null || fail "helm install of 0.19.0"
+    start_tester "$last"
+    start_operator "$last" --namespace "$ns"
+    application own rollout 9999 | apply
+    phase_of 300 own Initialized
+    push own app:2
+    await 300 "a test runs" test -e "$dir/own.ran"
+    want "a command of another pod under 0.19.0" 200 from_another_pod /
+    runs_a_test() { # WHEN
+        rm -f "$dir/own.ran"
+        await 120 "a test runs $1" test -e "$dir/own.ran"
+    }
+
+    # The load tester first.
+    for values in --reset-values --reuse-values --reset-then-reuse-values; do
+        ! chart "$root/charts/loadtester" $values >"$dir/refusal" 2>&1 || fail "the first upgrade with $values needs no choice"
+        await 10 "the refusal names the value" grep -q allowUnsigned=false "$dir/refusal"
+    done
+    chart "$root/charts/loadtester" --set allowUnsigned=true >/dev/null || fail "helm upgrade with allowUnsigned"
+    start_tester "$build/coalmine"
+    runs_a_test "under the old operator"
+    ok "the first upgrade is refused, and with allowUnsigned the old operator is served"
+
+    # The operator first.
+    helm rollback loadtester 1 -n "$ns" >/dev/null || fail "helm rollback"
+    start_tester "$last"
+    start_new_operator
+    runs_a_test "in the old load tester"
+    step=$(grep -o 'helm upgrade loadtester [^`]*' "$root/CHANGELOG.md") || fail "the changelog has no step"
+    (cd "$root" && eval "${step/-n test/-n $ns}") >/dev/null || fail "$step"
+    start_tester "$build/coalmine"
+    runs_a_test "with a signature"
+    kn patch canary own --type merge -p '{"spec": {"analysis": {"iterations": 2}}}' >/dev/null
+    phase_of 300 own Succeeded
+    want "failed tests" 0 grep -c 'Halt own' "$dir/operator.log"
+    ok "a release passes through both upgrades without a failed check"
+else
+    chart "$root/charts/loadtester" >/dev/null || fail "helm install"
+    start_tester "$build/coalmine"
+    start_new_operator
+fi
+want "a command of another pod" 401 from_another_pod /
+want "a gate of another pod" 401 from_another_pod /gate/open
+before=$(key)
+chart "$root/charts/loadtester" --reset-values --set logLevel=debug >/dev/null || fail "a later upgrade needs a choice"
+helm template loadtester "$root/charts/loadtester" -n "$ns" -s templates/key.yaml | kn apply --server-side --force-conflicts -f - >/dev/null
+want "the key after an upgrade and a server-side apply" "$before" key
+want "the key may read its Secret" no kn auth can-i get secrets --as "system:serviceaccount:$ns:loadtester-key"
+ok "the cluster fills the Secret and keeps it, and other pods are refused"
+
+k create namespace localhost >/dev/null 2>&1
+{
+    deployment signing loadtester:1
+    echo "---
+{apiVersion: v1, kind: Service, metadata: {name: signing}, spec: {selector: {app: signing}, ports: [{port: $port}]}}"
+} | k -n localhost apply -f - >/dev/null || fail "the Service was refused"
+k -n localhost create role signing --verb create --resource services/proxy >/dev/null
+k -n localhost create rolebinding signing --role signing --user ann >/dev/null
+kn create role ann --verb get,list,watch --resource canaries >/dev/null
+kn create rolebinding ann --role ann --user ann >/dev/null
+{
+    deployment gated app:1
+    canary gated kubernetes "iterations: 1, webhooks: [{name: start, type: confirm-rollout, url: \"$url/gate/check\"},
+        {name: end, type: confirm-promotion, url: \"$url/gate/check\"}]"
+} | apply
+phase_of 300 gated Initialized
+push gated app:2
+phase_of 300 gated Waiting
+await 300 "the service proxy reaches the load tester" k get --raw "/api/v1/namespaces/localhost/services/http:signing:$port/proxy/healthz"
+await 120 "the button opens the gate" curl -sf --noproxy '*' "http://$dashboard/api/v1/rollouts/$ns/gated/open" -d '{"gate": "start", "once": true}' \
+    -H 'Content-Type: application/json' -H 'Coalmine-Key: with-the-page' -H 'X-Forwarded-User: ann'
+phase_of 300 gated WaitingPromotion
+ok "the dashboard signs for an approver who may not read the key"
+# No kubelet runs here, so this shell stands for the pod.
+page_commands "$root/docs/reference/load-tester.md" Gates | grep -m 1 '/gate/open' |
+    sed "s/localhost:8080/localhost:$port/; s/podinfo/gated/; s/\"test\"/\"$ns\"/; s/.* -- curl/curl -f --noproxy '*'/" | sh -e >/dev/null 2>&1 || fail "the manual's curl"
+phase_of 300 gated Succeeded
+ok "curl in the load tester's pod opens the gate"
+
+home=$ns ns=$ns-other
+k create namespace "$ns" >/dev/null
+start_operator "$build/coalmine" --namespace "$ns"
+application guest pre-rollout 1 | apply
+phase_of 300 guest Initialized
+push guest app:2
+is_held_for() { get canary guest '{.status.conditions[?(@.reason=="Denied")].message}' | grep -F "$1"; }
+await 300 "the release is held" is_held_for cmd.namespaceRegexp
+[ ! -e "$dir/guest.ran" ] || fail "another namespace has run a command"
+ns=$home
+chart "$root/charts/loadtester" --set "cmd.namespaceRegexp=^$ns(-other)?\$" >/dev/null || fail "helm upgrade with an expression"
+start_tester "$build/coalmine"
+ns=$home-other
+phase_of 300 guest Succeeded
+[ -e "$dir/guest.ran" ] || fail "the test has not run"
+ns=$home
+ok "a Canary of another namespace is held until cmd.namespaceRegexp names it"
+
+mkdir "$dir/overlay"
+echo "{namePrefix: a-, namespace: $ns, resources: [$(realpath --relative-to "$dir/overlay" "$root/charts/kustomize/loadtester")]}" >"$dir/overlay/kustomization.yaml"
+k apply --server-side -k "$dir/overlay" >/dev/null || fail "kubectl apply -k"
+is_filled() { get secret a-loadtester-key '{.data.token}' | grep -q .; }
+await 60 "the cluster fills the renamed Secret" is_filled
+ok "Kustomize may rename the key's Secret"
