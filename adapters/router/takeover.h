@@ -12,7 +12,7 @@
 
 struct takeover {
     const struct router_request *request;
-    const cJSON *target;
+    const cJSON *target;  /* is read only if there is no primary */
     const cJSON *primary; /* NULL if the Canary is new */
     /*
      * The routes of the Canary's kind, by NAME.NAMESPACE. These include at least the one with the
@@ -32,6 +32,8 @@ bool takeover_target_serves(const cJSON *target);
 bool takeover_serves_alone(const struct takeover *t);
 /* Is route `a` older than `b`? Of two with the same age, proxies prefer the first by name. */
 bool route_is_older(const cJSON *a, const cJSON *b);
+/* Do the rules read t->routes? Most compare a route only before its takeover. */
+bool takeover_needs_routes(const struct router_request *q, bool has_primary);
 void takeover_find_losses(const struct takeover *t, struct losses *found);
 
 #endif

@@ -221,8 +221,6 @@ static void find_service_policies(const struct policy_search *p)
 
 void takeover_find_policies(const struct takeover_search *s)
 {
-    if (s->kind == NULL || !is_same_text(s->kind->group, RESOURCE_GATEWAY_V1_HTTPROUTE.group))
-        return;
     for (const struct attaching_kind *kind = attaching_kinds; kind->resource.plural; kind++) {
         struct policy_search p = {s, kind, NULL};
 

@@ -131,8 +131,9 @@ static void inputs_init(struct takeover_inputs *in, struct loss_search *s)
     in->requests.world.get = cluster_peek;
     in->requests.router_options.list = list_objects;
     in->requests.router_options.list_self = s;
-    (void)cluster_peek(t, pods_kind(t), t->job->ns, t->spec->target_name, &in->target, NULL);
-    if (kind != NULL)
+    if (s->is_new)
+        (void)cluster_peek(t, pods_kind(t), t->job->ns, t->spec->target_name, &in->target, NULL);
+    if (kind != NULL && takeover_needs_routes(&in->requests.router, !s->is_new))
         read_routes(in, kind);
     in->takeover = (struct takeover){.request = &in->requests.router,
                                      .target = in->target,
