@@ -15,8 +15,6 @@
 #define SHAPE(name) static const struct shape name##_shape = {SHAPE_STRUCT, NULL, name##_fields}
 #define SHAPES(name) static const struct shape name##s_shape = {SHAPE_LIST, &name##_shape, NULL}
 
-#define AUTO_PORT_NAME "auto" /* a port name that means no protocol to Istio */
-
 /* ---- one call ---- */
 
 /* The Services of a Canary: `<apex>`, `<apex>-primary`, `<apex>-canary`. */
@@ -44,7 +42,7 @@ struct call {
     bool many_ports;       /* primary and canary have more than the Canary's port */
     bool speaks_h2c;       /* the Canary's port takes gRPC, or other HTTP/2 without TLS */
     bool only_implies_h2c; /* by a word such as grpc, which says nothing of TLS */
-    bool detects_protocol; /* see service_detects_protocol() */
+    bool detects_protocol; /* Istio keeps doing so on the unnamed port; see service_found()  */
     bool is_opaque;        /* Istio's sidecars do not read the requests to that port */
     bool is_tls;           /* nor do they follow its TCP routes */
     bool is_headless;      /* the Service that was there before the Canary */

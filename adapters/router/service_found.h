@@ -15,11 +15,6 @@
  */
 int service_found(struct call *c, cJSON **ret_service);
 /*
- * Should Istio keep detecting the protocol of the port that the user's Service `found` leaves
- * without a name? The sides' Services keep their choice, so that an upgrade renames no port.
- */
-bool service_detects_protocol(struct call *c, const cJSON *found);
-/*
  * Build the ports of the primary's and the canary's Service: those that the Canary needs, joined
  * with those of the user's Service `found`, which may be NULL. The caller frees the list.
  */

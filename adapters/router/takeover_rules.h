@@ -29,5 +29,7 @@ void takeover_add(const struct takeover_search *s, enum loss_effect effect, cons
 void takeover_find_policies(const struct takeover_search *s);
 /* traefik.c: Does the Canary's port only imply h2c, while Traefik's default for it is TLS? */
 bool traefik_may_lose_tls(const struct router_request *q);
+/* service_found.c: Will Istio take a port for HTTP whose protocol it has detected so far? */
+bool service_loses_detection(const struct router_request *q);
 
 #endif

@@ -269,7 +269,7 @@ static const struct copy {
     {"istio", "name: http", AT("public, mesh") ", " PREFIX("/shop"), "",
      ISTIO("podinfo", AT("public, mesh") ", http: [{" PREFIX("/shop") ", " TO_APP "}]"),
      &RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"hosts\":[\"shop.test\"]", "\"hosts\":[\"shop.test\",\"podinfo\"]"},
-    {"istio", "", "", "", "", &RESOURCE_SERVICE, "podinfo-canary", "\"name\":\"auto\"", "\"name\":\"http\""},
+    {"istio", "", "", "", "", &RESOURCE_SERVICE, "podinfo-canary", "[{\"appProtocol\":\"auto\",\"name\":\"http\"", "[{\"name\":\"http\""},
     {"traefik", "name: https", "portName: https, appProtocol: grpc", "", TRAEFIK(""),
      &RESOURCE_TRAEFIK_SERVICE, "podinfo", "\"scheme\":\"https\"", "\"scheme\":\"h2c\""},
     {"gloo", "name: http", "", "", UPSTREAM("test-podinfo-80", "", "useHttp2: true, sslConfig: {sni: a}") TABLE("test-podinfo-80"),
@@ -282,8 +282,8 @@ static const struct copy {
     {"istio", "name: http", AT("public, mesh"), "", ISTIO("podinfo", AT("public, mesh") ", http: [{" TO_APP "}]"),
      &RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"shop.test\",\"podinfo\"", "\"shop.test\",\"podinfo\""},
     {"istio", "", "trafficPolicy: {connectionPool: {http: {h2UpgradePolicy: UPGRADE}}}", "", "",
-     &RESOURCE_SERVICE, "podinfo-primary", "\"name\":\"http\"", "\"name\":\"http\""},
-    {"contour", "", "", "", "", &RESOURCE_SERVICE, "podinfo-primary", "\"name\":\"http\"", "\"name\":\"http\""},
+     &RESOURCE_SERVICE, "podinfo-primary", "[{\"name\":\"http\"", "[{\"name\":\"http\""},
+    {"contour", "", "", "", "", &RESOURCE_SERVICE, "podinfo-primary", "[{\"name\":\"http\"", "[{\"name\":\"http\""},
     {"traefik", "name: https", "portName: https, appProtocol: grpc", "", TRAEFIK("scheme: h2c"),
      &RESOURCE_TRAEFIK_SERVICE, "podinfo", "\"scheme\":\"h2c\"", "\"scheme\":\"h2c\""},
     {"gloo", "name: http", "", "", UPSTREAM("unused", "", "sslConfig: {}") UPSTREAM("mine", "", "") SITE("mine"),
@@ -333,7 +333,7 @@ START_TEST(an_older_takeover_gets_no_copy)
 }
 END_TEST
 
-START_TEST(a_port_that_needs_a_name_beside_discovered_ones_is_called_auto)
+START_TEST(a_port_that_needs_a_name_beside_discovered_ones_is_reported)
 {
     deploy(1, HTTP(80) ", {name: admin, containerPort: 81}");
     install(&(struct copy){.provider = "istio",
@@ -341,8 +341,7 @@ START_TEST(a_port_that_needs_a_name_beside_discovered_ones_is_called_auto)
                            .service = "portDiscovery: true",
                            .more = "",
                            .objects = ""});
-    ck_assert(has(&RESOURCE_SERVICE, "podinfo", "\"name\":\"auto\""));
-    ck_assert(has(&RESOURCE_SERVICE, "podinfo-primary", "\"name\":\"auto\""));
+    ck_assert(opworld_events_hold(&w, "the unnamed port of Service podinfo.test"));
     expect_no_writes();
 }
 END_TEST
@@ -372,7 +371,7 @@ static const struct test tests[] = {
     GROUP("copies", .setup = start, .teardown = teardown),
     TEST_EACH(a_new_takeover_keeps_what_it_found, copies),
     TEST_EACH(an_older_takeover_gets_no_copy, copies),
-    TEST(a_port_that_needs_a_name_beside_discovered_ones_is_called_auto),
+    TEST(a_port_that_needs_a_name_beside_discovered_ones_is_reported),
     TEST(a_deleted_upstream_gets_the_protocol_of_the_other_side),
 };
 
