@@ -49,5 +49,5 @@ canary:
     - {name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}
     # auto = 500 ms, or 1200 with provider traefik, whose default buckets have no edge at 500.
     - {name: request-duration, thresholdRange: {max: auto}, interval: 1m}
-  # Address of the load tester (charts/loadtester), which then sends requests; empty = send them yourself.
+  # Address of a load tester (charts/loadtester) that serves this namespace, which then sends requests; empty = send them yourself.
   loadtester: ""
