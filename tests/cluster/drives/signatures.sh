@@ -41,10 +41,12 @@ start_tester() { # BINARY: as the kubelet would
 start_operator() { # BINARY [OPTION]...
     [ -z "$operator" ] || stop "$operator" 2>/dev/null
     operator_words=("$@")
-    "$1" operator --kubeconfig "$mine" --mesh-provider kubernetes --metrics-server "$PROMETHEUS" --port "$("$cluster/free_port")" "${@:2}" \
-        2>>"$dir/operator.log" &
+    local own_port
+    own_port=$("$cluster/free_port")
+    "$1" operator --kubeconfig "$mine" --mesh-provider kubernetes --metrics-server "$PROMETHEUS" --port "$own_port" "${@:2}" 2>>"$dir/operator.log" &
     operator=$!
     pids+=("$operator")
+    await 60 "the operator's port" curl -sf --noproxy '*' "http://127.0.0.1:$own_port/healthz"
 }
 application() { # NAME TYPE-OF-ITS-TEST ITERATIONS
     deployment "$1" app:1
