@@ -13,6 +13,9 @@
 /* A value that the user's chart changes with each version. The status repeats it. */
 #define VERSION_ANNOTATION "coalmine.dev/version"
 #define STATE_ANNOTATION "coalmine.dev/state"
+/* Members of the state; see keep/policy_note.c. */
+#define STATE_POLICIES "policies"
+#define STATE_AUTOSCALER "autoscaler"
 
 void status_read(const cJSON *canary, struct status *ret_status);
 void status_parse(const cJSON *status, struct status *ret_status);

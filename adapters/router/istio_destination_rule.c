@@ -2,6 +2,7 @@
 
 #include <errno.h>
 
+#include "adapters/base/second_owner.h"
 #include "adapters/router/given.h"
 
 /* The fields that Flagger knows. */
@@ -81,6 +82,8 @@ static cJSON *updated_rule(const struct call *c, const cJSON *live, const cJSON 
 
     if (is_shared && !has_policy && !has_given_policy(live))
         return NULL;
+    if (!has_policy && json_at(live, "metadata", "annotations", POLICY_COPY_ANNOTATION, NULL))
+        return NULL; /* it follows the user's rule for the Service (workload/policies.c) */
     now = policy_as_known(c, shape_decode(&rule_shape, json_get(live, "spec")));
     if (is_shared)
         json_remove(now, "subsets");

@@ -14,4 +14,15 @@ int workload_render(void *self, const struct canary *canary, const cJSON *object
                     const cJSON *target, const struct given_objects *objects, cJSON *list,
                     struct strbuf *reterr_text);
 
+/*
+ * Copy the Canary `object`, with the HPA that it would adopt among `objects` as its autoscalerRef.
+ * Returns NULL if it adopts none.
+ */
+cJSON *render_adopted_scaler(const cJSON *object, const struct given_objects *objects);
+/*
+ * Add the copies of the policies among `objects` to `list`, which has the Canary's other objects.
+ * They come first, because the primary must not start without them.
+ */
+void render_policies(const struct canary *canary, const struct given_objects *objects, cJSON *list);
+
 #endif

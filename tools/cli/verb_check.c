@@ -186,6 +186,7 @@ static bool read_options(const struct args *args, struct check_options *o)
     o->whole_cluster = from_cluster(args) && args_get(args, "namespace", NULL) == NULL;
     o->default_ns = args_get(args, "namespace", NULL);
     o->cluster_ns = from_cluster(args) ? o->default_ns : NULL;
+    o->copies_nothing = strcmp(args_get(args, "profile", "default"), "default") != 0;
     o->argo = args_has(args, "argo");
     if (o->argo && from_cluster(args)) {
         usage_error(args, "--argo reads files: pipe in 'kubectl get rollouts,analysistemplates,"
@@ -344,6 +345,11 @@ const struct verb verb_check = {
              .value = "NAME",
              .same_as = "provider",
              .hidden = true,
+             .group = "Environment"},
+            {.name = "profile",
+             .value = "NAME",
+             .choices = "default|flagger-1.44",
+             .fallback = "default",
              .group = "Environment"},
             {.name = "rps", .value = "N", .group = "Environment"},
             OLD_NAME("scrape", "scrape-interval", "DURATION", NULL),

@@ -100,6 +100,8 @@ static int render_canary(const struct render_request *request, const char *provi
     code = canary_read(arena, &diags, document_of_json(arena, "", object), &options, &canary);
     if (code != -ENOMEM) /* what else is wrong with it is for `check` to say */
         code = render_objects(&q, ret_list, reterr_text);
+    if (code == 0 && deviates(&q, KEEP_SERVING))
+        render_policies(&canary, &q.objects, *ret_list);
     diags_release(&diags);
     arena_free(arena);
     return code;
@@ -143,7 +145,7 @@ static int render_chosen(const struct args *args, struct render_request *request
 
     for (size_t i = 0; i < shelf->files.count; i++) {
         const struct object *canary = &shelf->all.items[i];
-        cJSON *o;
+        cJSON *o, *scaled;
 
         if (strcmp(canary->kind, "Canary") != 0 || !object_in_group(canary, FLAGGER_GROUP) ||
             (only != NULL && !document_is_named(&shelf->files.items[i], only)))
@@ -153,8 +155,11 @@ static int render_chosen(const struct args *args, struct render_request *request
             return EXIT_WORLD;
         put_provider(o, args_get(args, "provider", NULL));
         request->objects = (struct given_objects){&shelf->all, canary, false};
-        if (render_one(request, shelf, o, all) != EXIT_YES)
+        scaled =
+            deviates(request, KEEP_SERVING) ? render_adopted_scaler(o, &request->objects) : NULL;
+        if (render_one(request, shelf, scaled ? scaled : o, all) != EXIT_YES)
             rc = EXIT_NO;
+        json_free(scaled);
         json_free(o);
     }
     if (found > 0)

@@ -6,6 +6,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
+#include "adapters/operator/ask/policy_copies.h"
 #include "adapters/router/reach.h"
 #include "adapters/router/takeover.h"
 #include "adapters/workload/scaler_faults.h"
@@ -200,6 +201,7 @@ static void find_keda_losses(struct loss_search *s)
 static void (*const finders[])(struct loss_search *s) = {
     find_route_losses,
     find_keda_losses,
+    policies_find_losses,
 };
 
 void loss_search_run(struct loss_search *s)

@@ -40,6 +40,7 @@ struct feed {
     uint32_t list; /* ConfigMaps and Secrets: the number of its last list */
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
     int64_t caught_up_ms; /* when it has delivered what it missed in a failure */
+    int64_t absent_ms;    /* when the kind was last found absent */
     struct cond changed;
     uint64_t task;
     struct neighbours *neighbours; /* see neighbours.c; NULL = nobody has searched yet */
@@ -64,7 +65,17 @@ struct foreign_changes {
     int64_t since_ms;
 };
 
+/* Counts the changes of policies by their keys, as `changes` does for other objects by name. */
+#define POLICY_PLACES 8192u
+struct policy_changes {
+    uint32_t *places; /* POLICY_PLACES counters */
+    uint32_t all;     /* their sum */
+    bool is_unseen;   /* the Canaries concerned are yet to be woken */
+    int64_t since_ms;
+};
+
 struct cluster {
+    struct policy_changes policies;
     struct foreign_changes foreign;
     struct foreign_changes workloads; /* changed objects; see workload_changes_follow() */
     struct feed *feeds;
@@ -103,6 +114,8 @@ struct feed *feed_start(struct controller *o, const struct resource *r, bool met
  * asks the API server once.
  */
 bool feed_is_forbidden(struct feed *f);
+/* If an absent kind has been installed since, watch it now. This asks the API server. */
+void feed_look_again(struct feed *f);
 /* Wait until the first list of this kind is complete. False if the list is unavailable for now. */
 bool feed_is_usable(struct feed *f);
 /* May the changes that arrive now be old, because the watch is failing or has just recovered? */
@@ -113,7 +126,7 @@ bool feed_may_lag(const struct feed *f);
  */
 uint64_t feed_object(const struct feed *f, const char *ns, const char *name);
 uint16_t feed_place(const struct feed *f, const char *ns, const char *name);
-/* Does this kind belong to a mesh? Such objects may live in another cluster. */
+/* Is this a kind of a mesh's routes? Such objects may live in another cluster. */
 bool is_mesh_resource(const struct resource *r);
 /* Stop the watches of namespaces that have no Canary, or that a cluster-wide watch covers. */
 void feeds_trim(struct controller *o);
@@ -171,6 +184,32 @@ void neighbours_visit(struct op_tick *t, struct feed *f, const char *key, const 
 void neighbours_follow(struct feed *f, const struct kube_entry *entry, bool gone);
 void neighbours_free(struct feed *f);
 
+/* ---- the same index for policies, HPAs and primaries, by policy_key(): policy_reads.c ---- */
+
+/* The keys that the last review of a Canary's policies has searched. */
+struct policy_reads {
+    struct read *items;
+    uint32_t count;
+    uint32_t all; /* policy_changes.all when they were last found unchanged */
+};
+/* Is this kind indexed by policy_keys()? */
+bool has_policy_keys(const struct resource *r);
+/* Count a change of the objects with this hash of a key. */
+void policy_key_changed(struct controller *o, uint64_t key);
+/* Count that a kind of policies has been listed, or has gone. That concerns every Canary. */
+void policy_kind_changed(const struct feed *f);
+/* Forget the keys of the last review. */
+void policy_reads_begin(struct job *j);
+/*
+ * Add the objects of `f` that have this key to `found`, as NAME.NAMESPACE, and note the key. A NULL
+ * `f` has no objects.
+ */
+void policy_reads_find(struct job *j, struct feed *f, const char *key, cJSON *found);
+/* Has an object changed that has, or had, one of the noted keys? */
+bool policy_reads_are_stale(struct job *j);
+/* neighbours.c: Add the objects with this hash of a key to `found`. `f` must be listed. */
+void neighbours_find_all(struct feed *f, uint64_t key, cJSON *found);
+
 /* ---- api_health.c: see also operator_is_blind ---- */
 
 void api_health_watch(struct controller *o);
@@ -202,6 +241,7 @@ struct job_reads {
     uint32_t routing[12]; /* hashes of the Services and routes that it has read, the newest first */
     uint32_t target;      /* the hash of its target while that is followed; else 0 */
     uint32_t *followed;   /* hashes of other objects that are followed, up to a 0; or NULL */
+    struct policy_reads policies;
     const struct resource *missing; /* a kind of its mesh that the API server did not know */
 };
 

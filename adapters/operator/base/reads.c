@@ -329,5 +329,6 @@ void job_reads_release(struct job *j)
 {
     free(j->reads.items);
     free(j->reads.followed);
+    free(j->reads.policies.items);
     job_forget_answered(j);
 }

@@ -95,6 +95,11 @@ cJSON *backup_note_kept(const struct op_tick *t, const cJSON *before);
 /* Had a person aborted the target's version, which has the revision `applied`? */
 bool backup_has_aborted(struct op_tick *t, const char *applied);
 
+/* ---- policy_note.c ---- */
+
+/* Set the members `policies` and `autoscaler` of a new state. */
+void policy_note_put(const struct op_tick *t, cJSON *state, const cJSON *before);
+
 /* ---- production_size.c ---- */
 
 /* Set keep_job.size from a stored state, if that has a size. */

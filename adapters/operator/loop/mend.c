@@ -42,13 +42,38 @@ static int64_t gathered_ms(const struct foreign_changes *changes)
     return changes->count > 0 ? changes->since_ms + GATHER_MS : INT64_MAX;
 }
 
+/* Wake the Canaries whose policies have changed. Returns when to look again. */
+static int64_t look_at_policies(struct controller *o, int64_t now)
+{
+    struct policy_changes *changes = &o->cluster.policies;
+
+    if (!changes->is_unseen)
+        return INT64_MAX;
+    if (changes->since_ms + GATHER_MS > now)
+        return changes->since_ms + GATHER_MS;
+    changes->is_unseen = false;
+    for (size_t i = 0; i < o->jobs.count; i++) {
+        struct job *j = o->jobs.items[i];
+
+        if (!policy_reads_are_stale(j))
+            continue;
+        job_rouse(j, now);
+        j->loop->mend.policies_ms = now;
+        job_place(j);
+    }
+    return INT64_MAX;
+}
+
 int64_t mend_look(struct controller *o, int64_t now)
 {
+    const int64_t policies_ms = look_at_policies(o, now);
+
     if (gathered_ms(&o->cluster.foreign) <= now)
         foreign_changes_take(o, mend_soon);
     if (gathered_ms(&o->cluster.workloads) <= now)
         workload_changes_take(o, react_soon);
-    return earlier(gathered_ms(&o->cluster.foreign), gathered_ms(&o->cluster.workloads));
+    return earlier(policies_ms,
+                   earlier(gathered_ms(&o->cluster.foreign), gathered_ms(&o->cluster.workloads)));
 }
 
 void react_run(struct job *j, bool before_tick)

@@ -101,6 +101,7 @@ void cross_read_foreign(struct cross *x, const char *kind, const struct node *ro
         return;
     }
     like.role = ROLE_FOREIGN;
+    like.policy_ns = like.ns;
     like.plain = true;
     like.needs_pods = is_one_of(kind, need_pods);
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {

@@ -205,8 +205,10 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
     unsigned seen = 0;
     bool suggests_in_place;
 
-    in->check = or_abort(check_new(
-        &(struct check_options){.objects_only = true, .hands_over = app_removes_service(app)}));
+    in->check = or_abort(check_new(&(struct check_options){
+        .objects_only = true,
+        .copies_nothing = text_is(app_operator_option(app, "profile"), "flagger-1.44"),
+        .hands_over = app_removes_service(app)}));
     check_sources(in, app, &written);
     place_together(in, app->ns);
     (void)check_add(in->check, RESULT, strbuf_str(canary), canary->len);

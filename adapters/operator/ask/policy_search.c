@@ -1,0 +1,149 @@
+/* Reads what the rule for policies needs from the operator's caches. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/object.h"
+#include "adapters/base/words.h"
+#include "adapters/manifest/labels.h"
+#include "adapters/operator/ask/policy_copies.h"
+
+const struct resource *searched_kind(size_t index)
+{
+    return index < POLICY_KIND_COUNT ? policy_kinds[index].resource : &RESOURCE_HPA;
+}
+
+static void find_in(struct op_tick *t, struct feed *f, const char *ns, const char *label,
+                    const char *value, cJSON *found)
+{
+    char *key = policy_key(ns, label, value);
+
+    policy_reads_find(t->job, f, key, found);
+    free(key);
+}
+
+static void find(void *self, const struct resource *r, const char *ns, const char *label,
+                 const char *value, cJSON *found)
+{
+    const struct policy_search *s = self;
+    size_t i = 0;
+
+    while (searched_kind(i) != r)
+        i++;
+    if (s->feeds[i] != NULL)
+        find_in(s->t, s->feeds[i], ns, label, value, found);
+}
+
+/* May another operator have a primary with this label, where this one cannot look? */
+static bool may_be_unwatched(const struct operator_options *o, const char *ns, const char *label)
+{
+    const char *watched = or_default(o->ns, "");
+
+    return *watched != '\0' && strcmp(ns, watched) != 0 &&
+           (o->selector_labels ? is_one_of(label, o->selector_labels) : is_version_label(label));
+}
+
+static bool has_primary(void *self, const char *ns, const char *label, const char *value)
+{
+    static const struct resource *const kinds[] = {&RESOURCE_DEPLOYMENT, &RESOURCE_DAEMONSET};
+    struct policy_search *s = self;
+    struct loss_search lists = {.t = s->t};
+    cJSON *found = build_object(NULL);
+    bool has = may_be_unwatched(&s->t->op->o, ns, label);
+
+    for (size_t i = 0; i < 2 && !has; i++) {
+        find_in(s->t, loss_search_feed(&lists, kinds[i]), ns, label, value, found);
+        has = found->child != NULL;
+    }
+    s->has_failed |= lists.is_incomplete;
+    losses_release(&lists.found);
+    json_free(found);
+    return has;
+}
+
+/* Few policies need these labels, so the operator does not watch namespaces. */
+static const cJSON *namespace_labels(void *self)
+{
+    struct policy_search *s = self;
+    struct kube_error unused;
+
+    if (!s->has_asked_home)
+        (void)kube_get(s->t->op->o.kube, &RESOURCE_NAMESPACE, "", s->t->job->ns, &s->home, &unused);
+    s->has_asked_home = true;
+    return json_at(s->home, "metadata", "labels", NULL);
+}
+
+static bool needs_kind(const struct policy_search *s, const struct resource *r)
+{
+    return r != &RESOURCE_HPA || canary_may_adopt_scaler(s->t->canary);
+}
+
+static void open_feeds(struct policy_search *s)
+{
+    for (size_t i = 0; i < SEARCHED_KIND_COUNT; i++) {
+        struct feed *f;
+
+        if (!needs_kind(s, searched_kind(i)))
+            continue;
+        f = or_abort(feed_find_optional(s->t->op, searched_kind(i)));
+        if (f->listed && !f->absent)
+            s->feeds[i] = f;
+        else if (feed_is_forbidden(f))
+            s->forbidden |= 1U << i;
+        else if (!f->absent)
+            s->unlisted |= 1U << i;
+    }
+}
+
+static void read_workloads(struct policy_search *s)
+{
+    struct op_tick *t = s->t;
+    char *name = build_join(t->spec->target_name, PRIMARY_SUFFIX);
+
+    (void)cluster_peek(t, pods_kind(t), t->job->ns, t->spec->target_name, &s->target, NULL);
+    (void)cluster_peek(t, pods_kind(t), t->job->ns, name, &s->primary, NULL);
+    free(name);
+    s->owners = owner_references(t->canary);
+    if (s->primary != NULL)
+        build_append(s->owners, second_owner_reference(s->primary));
+}
+
+bool policy_search_begin(struct op_tick *t, struct policy_search *s)
+{
+    const struct workload_metadata *m = &t->ask->metadata;
+    struct policy_request *q = &s->request;
+
+    *s = (struct policy_search){.t = t, .world = {s, find, has_primary, namespace_labels}};
+    policy_reads_begin(t->job);
+    open_feeds(s);
+    read_workloads(s);
+    policy_request_init(q, t->decoded, s->target, s->primary);
+    q->world = &s->world;
+    q->owners = s->owners;
+    q->mesh_is_separate = t->op->o.separate_mesh;
+    q->include_prefixes = t->op->o.include_prefixes;
+    if (s->primary != NULL)
+        return policy_pods_of_primary(&q->pods, t->arena, s->target, s->primary);
+    q->pods.key = m->label;
+    q->pods.value = m->value;
+    q->pods.selector = m->to_primary;
+    return s->target != NULL && m->label != NULL && *m->label != '\0';
+}
+
+void policy_search_scalers(struct policy_search *s, struct losses *losses)
+{
+    const char *target = s->t->spec->target_name;
+    cJSON *hpas = build_object(NULL);
+
+    find(s, &RESOURCE_HPA, s->t->job->ns, POLICY_KEY_SCALES, target, hpas);
+    if (!s->t->spec->has_autoscaler)
+        (void)unnamed_scaler_choose(hpas, target, false, losses);
+    json_free(hpas);
+}
+
+void policy_search_release(struct policy_search *s)
+{
+    json_free(s->target);
+    json_free(s->primary);
+    json_free(s->owners);
+    json_free(s->home);
+}
