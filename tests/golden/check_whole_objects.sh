@@ -3,8 +3,8 @@
 . "$(dirname "$0")/../support/cases.sh"
 application=$root/bench/application.yaml
 
-count() { # RULE: its findings in this folder
-    "$coalmine" check -o json . | jq --arg id "$1" '[.findings[] | select(.id == $id)] | length'
+count() { # RULE: its findings in this folder. Flagger's profile copies no policy, so it has the most.
+    "$coalmine" check --profile "${profile:-flagger-1.44}" -o json . | jq --arg id "$1" '[.findings[] | select(.id == $id)] | length'
 }
 add() { # API_VERSION KIND NAMESPACE SPEC
     printf -- '---\n{apiVersion: %s, kind: %s, metadata: {name: more, namespace: %s}, spec: {%s}}\n' "$@" >>app.yaml
@@ -102,7 +102,7 @@ test_a_copy_of_one_policy_does_not_cover_another() {
     equals "$(count CM724)" 2
     policy AuthorizationPolicy allow-primary 'selector: {matchLabels: {app: web-primary}}'
     equals "$(count CM724)" 1
-    exits 0 "$coalmine" check app.yaml
+    exits 0 "$coalmine" check --profile flagger-1.44 app.yaml
     says 'AuthorizationPolicy deny selects app=web'
     policy AuthorizationPolicy any-name 'selector: {matchLabels: {app: web-primary}}'
     equals "$(count CM724)" 0
@@ -127,8 +127,41 @@ test_each_policy_of_a_service_or_a_route_must_be_carried_over() {
     done
 }
 
+test_what_the_operator_copies_is_rendered_and_not_reported() {
+    local profile=default rule
+    cp "$application" app.yaml
+    add networking.k8s.io/v1 NetworkPolicy shop 'podSelector: {matchLabels: {app: web}}, ingress: [{from: [{podSelector: {matchLabels: {app: web}}}]}]'
+    add security.istio.io/v1 AuthorizationPolicy shop 'selector: {matchLabels: {app: web}}'
+    add monitoring.coreos.com/v1 PodMonitor shop 'selector: {matchLabels: {app: web}}'
+    add networking.istio.io/v1 DestinationRule shop 'host: web, trafficPolicy: {tls: {mode: ISTIO_MUTUAL}}'
+    for rule in CM711 CM716 CM717 CM720 CM724 CM726; do
+        equals "$rule $(count $rule)" "$rule 0"
+        [ "$(profile=flagger-1.44 count $rule)" -gt 0 ] || fail "Flagger's profile gets no $rule"
+    done
+    "$coalmine" render -o json app.yaml >all.json
+    equals "$(jq -r '.items[] | select(.metadata.labels["coalmine.dev/policy-copy"]) | "\(.kind)/\(.metadata.name)"' all.json | xargs)" \
+        "$(xargs <<<'NetworkPolicy/more-peer-web-primary NetworkPolicy/more-web-primary AuthorizationPolicy/more-web-primary
+            PodDisruptionBudget/web-primary PodMonitor/more-web-primary DestinationRule/web-primary DestinationRule/web-canary')"
+    equals "$(jq -r '.items[] | select(.kind == "HorizontalPodAutoscaler") | .metadata.name' all.json)" web-primary
+    exits 0 "$coalmine" render --profile flagger-1.44 app.yaml
+    does_not_say policy-copy
+    does_not_say HorizontalPodAutoscaler
+}
+
+test_an_existing_primary_and_a_negation_are_reported() {
+    local profile=default
+    sed 's/^kind: Canary/&\nstatus: {phase: Succeeded}/' "$application" >app.yaml
+    add networking.k8s.io/v1 NetworkPolicy shop 'podSelector: {matchLabels: {app: web}}'
+    equals "$(count CM711) $(count CM716) $(count CM717)" '1 0 1'
+    cp "$application" app.yaml
+    add networking.k8s.io/v1 NetworkPolicy shop 'podSelector: {matchExpressions: [{key: app, operator: NotIn, values: [web]}]}'
+    equals "$(count CM717)" 1
+    sed -i '$s/\[web\]/[web, web-primary]/' app.yaml
+    equals "$(count CM717)" 0
+}
+
 test_a_network_policy_of_another_namespace_shuts_the_primary_out() {
-    local name=kubernetes.io/metadata.name before
+    local name=kubernetes.io/metadata.name before profile=default
     cp "$application" app.yaml
     before=$(count CM717)
     while IFS='|' read -r spaces apps findings; do

@@ -5,7 +5,7 @@
 
 # A row changes these settings. Each is a piece of the files that `manifests` prints.
 defaults() {
-    provider=istio annotations='' spec='' service='' label=app pod='' image=web other='' query='' bound='min: 99'
+    provider=istio annotations='' spec='' service='' label=app pod='' image=web profile=default other='' query='' bound='min: 99'
     metric='name: request-success-rate' container='lifecycle: {preStop: {sleep: {seconds: 10}}}'
 }
 object() { # API KIND NAME SPEC
@@ -26,13 +26,13 @@ manifests() {
 finds() { # RULE HINT: with today's settings
     rule=$1
     manifests >app.yaml
-    "$coalmine" check -o json app.yaml >found.json || true
+    "$coalmine" check --profile "$profile" -o json app.yaml >found.json || true
     exits 0 jq -r --arg rule "$rule" '.findings[] | select(.id == $rule) | .hint' found.json
     says "$2"
 }
 is_cured() { # with the settings after the edit
     manifests >app.yaml
-    exits 0 "$coalmine" check --fail-on warning app.yaml
+    exits 0 "$coalmine" check --profile "$profile" --fail-on warning app.yaml
     does_not_say "[$rule]"
     for outcome in 0%:Succeeded 20%:Failed; do
         echo "{canary: app.yaml, model: {requests: 50, versions: {v1: {errors: 0%}, v2: {errors: ${outcome%:*}}}}, expect: {phase: ${outcome#*:}}}" >scenario.yaml
@@ -156,6 +156,7 @@ test_cm633_keeps_tls() {
     keeps_serving
 }
 test_cm711_gives_the_whole_reference() {
+    profile=flagger-1.44 # the default profile adopts the HPA
     other=$(object autoscaling/v2 HorizontalPodAutoscaler web 'scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: 2, maxReplicas: 4')
     finds CM711 'add spec.autoscalerRef'
     spec=$(sed 's/^add spec\.//' "$out") is_cured
@@ -168,6 +169,7 @@ test_cm713_edits_no_deployed_selector() {
     keeps_serving
 }
 selects_both() { # RULE API KIND FIELD
+    profile=flagger-1.44 # the default profile copies the object
     other=$(object "$2" "$3" web "$4: {matchLabels: {app: web}}") finds "$1" "replace app in matchLabels with $both"
     other=$(object "$2" "$3" web "$4: {matchLabels: {app: web}, $both}") finds "$1" 'replace app in matchLabels with one more entry'
     equals "$(wc -l <"$out")" 1

@@ -79,7 +79,7 @@ names_configs() {
 # ---- check ----
 
 run 0 check --fail-on warning good.yaml app.yaml && names_configs && says 'info: .*port 8080 by number'
-edit "$copy" && run 0 check canary.yaml app.yaml && says CM709 CM716 CM717 CM721 CM725 && never_says CM76
+edit "$copy" && run 0 check --profile flagger-1.44 canary.yaml app.yaml && says CM709 CM716 CM717 CM721 CM725 && never_says CM76
 sed 's/app: store/tier: store/' app.yaml >tier.yaml && run 0 check --fail-on warning good.yaml tier.yaml
 edit '/service:/d' && run 0 check --fail-on warning canary.yaml app.yaml
 run 0 check good.yaml "$apps/plain.yaml" && says 'warning: .*CM765' && never_says 'CM71[01]'

@@ -16,7 +16,7 @@ render() { # CANARY_HOST [ROUTE_HOST]
 END
 }
 files_with() { # RULES: print the files that have such a finding
-    "$coalmine" check -o json . >"$out" || true
+    "$coalmine" check --profile flagger-1.44 -o json . >"$out" || true # the default profile adopts an HPA
     jq -r --arg rules "$1" '[.findings[] | select(.id | test($rules)) | .file | sub(".*/"; "")] | unique | join(" ")' "$out"
 }
 

@@ -273,7 +273,7 @@ cat >"$dir/apart/budget.yaml" <<'Y'
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: shop}
-spec: {minAvailable: 2, selector: {matchLabels: {app: shop}}}
+spec: {maxUnavailable: 0, selector: {matchExpressions: [{key: app, operator: In, values: [shop, cart]}]}}
 Y
 finds_as_check() { # WHAT JQ: the question is made of the first file
     status "$url/api/v1/about" >/dev/null

@@ -24,7 +24,7 @@ kinds=networkpolicies,ciliumnetworkpolicies,podmonitors,authorizationpolicies.se
 kinds+=,sidecars,poddisruptionbudgets
 
 rights policies
-operator operator --namespace ''
+operator operator
 shop='{matchLabels: {app: shop}}'
 object() { echo "--- {apiVersion: $1, kind: $2, metadata: {name: $3}, spec: {$4}}"; }
 policies() {
@@ -37,11 +37,9 @@ policies() {
     object networking.istio.io/v1beta1 Sidecar shop 'workloadSelector: {labels: {app: shop}}, egress: [{hosts: ["./*"]}]'
     object policy/v1 PodDisruptionBudget shop "minAvailable: 2, selector: $shop"
 }
-remote() { # VALUES: a policy of another namespace, which selects this one by a label
-    k -n "$ns-db" apply -f - >/dev/null <<P || fail "no policy in $ns-db"
-{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: db}, spec: {podSelector: {}, ingress: [{from: [{
-  namespaceSelector: {matchLabels: {drive: $ns}}, podSelector: {matchExpressions: [{key: app, operator: In, values: [$1]}]}}]}]}}
-P
+admit_all_but() { # VALUES: a policy that selects this namespace by a label
+    object networking.k8s.io/v1 NetworkPolicy db "podSelector: {matchLabels: {app: db}}, ingress: [{from: [{
+      namespaceSelector: {matchLabels: {drive: $ns}}, podSelector: {matchExpressions: [{key: app, operator: NotIn, values: [$1]}]}}]}]" | apply
 }
 copies() { kn get "$kinds" -l coalmine.dev/policy-copy -o name | wc -l; }
 evict() { # evicts one pod of the primary, as a dry run
@@ -51,20 +49,19 @@ evict() { # evicts one pod of the primary, as a dry run
         k create --raw "/api/v1/namespaces/$ns/pods/$pod/eviction?dryRun=All" -f - 2>&1
 }
 is_refused() { evict | grep -q 'disruption budget'; }
-is_stopped() { get canary shop '{.status.conditions[?(@.type=="InSync")].message}' | grep -q "NetworkPolicy db.$ns-db"; }
+is_stopped() { get canary shop '{.status.conditions[?(@.type=="InSync")].message}' | grep -q "NetworkPolicy db.$ns excludes"; }
 
 k label namespace "$ns" "drive=$ns" >/dev/null
-k create namespace "$ns-db" >/dev/null
-remote shop
+admit_all_but shop
 { deployment shop app:1 && object v1 Service shop 'selector: {app: shop}, ports: [{name: http, port: 80}]' && policies; } | apply
 canary shop kubernetes "iterations: 1" | apply
 await 120 "the stop" is_stopped
 want "copies before the stop is lifted" 0 copies
-remote 'shop, shop-primary'
+admit_all_but 'shop, shop-primary'
 phase_of 300 shop Initialized
 want "copies" 8 copies
 want "the condition Routed" "" get canary shop '{.status.conditions[?(@.type=="Routed")].message}'
-ok "another namespace's policy stops the Canary until it names the primary, which then gets a copy of each kind"
+ok "a NotIn stops the Canary until it names the primary, which then gets a copy of each kind"
 
 await 120 "the budget counts the primary's pods" is 2 get pdb shop-primary '{.status.currentHealthy}'
 is_refused || fail "an eviction ignores the budget: $(evict)"

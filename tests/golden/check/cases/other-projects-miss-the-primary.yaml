@@ -1,4 +1,4 @@
-# says: CM724:13 CM724:15 CM724:17 CM724:19 CM724:21 CM724:23 CM725:25 CM726:27 CM726:29
+# says: CM724:15 CM724:17 CM724:23 CM725:25 CM726:29
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata: {name: web, namespace: shop}
