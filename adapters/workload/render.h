@@ -19,9 +19,7 @@ int workload_render(void *self, const struct canary *canary, const cJSON *object
  * Returns NULL if it adopts none.
  */
 cJSON *render_adopted_scaler(const cJSON *object, const struct given_objects *objects);
-/*
- * Add the copies of the policies among `objects` to `list`, which has the Canary's other objects.
- * They come first, because the primary must not start without them.
+/* Add the copies of the policies among `objects` to `list`, which has the Canary's other objects.
  */
 void render_policies(const struct canary *canary, const struct given_objects *objects, cJSON *list);
 

@@ -99,15 +99,15 @@ static cJSON *find_rendered(const cJSON *list, const char *kind, const char *nam
     return o;
 }
 
-/* Insert the plan's objects at `*place`. A copied DestinationRule replaces the router's. */
-static void insert_writes(const struct object_plan *plan, cJSON *list, int *place)
+/* Append the plan's objects to `list`. A copied DestinationRule replaces the router's. */
+static void append_writes(const struct object_plan *plan, cJSON *list)
 {
     for (size_t i = 0; i < plan->count; i++) {
         const struct object_write *w = &plan->writes[i];
 
         json_free(
             cJSON_DetachItemViaPointer(list, find_rendered(list, w->resource->kind, w->name)));
-        (void)cJSON_InsertItemInArray(list, (*place)++, build_own(build_copy(w->object)));
+        build_append(list, build_own(build_copy(w->object)));
     }
 }
 
@@ -123,15 +123,14 @@ void render_policies(const struct canary *canary, const struct given_objects *ob
     struct arena *arena = or_abort(arena_new_small(SIZE_MAX));
     struct policy_request q;
     struct policy_plan plan;
-    int place = 0;
 
     policy_request_init(&q, canary, target, NULL);
     q.world = &world;
     if (primary != NULL && policy_pods_of_primary(&q.pods, arena, target, primary)) {
         policies_plan(&q, &plan);
-        insert_writes(&plan.peers, list, &place);
-        insert_writes(&plan.access, list, &place);
-        insert_writes(&plan.others, list, &place);
+        append_writes(&plan.peers, list);
+        append_writes(&plan.access, list);
+        append_writes(&plan.others, list);
         policy_plan_release(&plan);
     }
     arena_free(arena);

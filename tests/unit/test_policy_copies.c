@@ -169,9 +169,10 @@ static void take_over(struct opworld *world)
             apply("{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: %s, namespace: "
                   "test}, spec: {provider: kubernetes, targetRef: {apiVersion: apps/v1, kind: "
                   "Deployment, name: %s}, service: {port: 80}, analysis: {interval: 10s, "
-                  "iterations: 1}}}",
+                  "threshold: 1, iterations: 1}}}",
                   names[created * order->stride % SERVICES],
                   names[created * order->stride % SERVICES]);
+        cond_notify(world->tasks, &world->moved);
         task_sleep(world->tasks, 50);
         moved = 0;
         for (int i = 0; i < SERVICES; i++)
@@ -286,7 +287,8 @@ END_TEST
 static void admit_another_caller(struct opworld *world)
 {
     network("podinfo", "podSelector: " APP("podinfo") ", " FROM("another"));
-    task_sleep(world->tasks, 2000);
+    cond_notify(world->tasks, &world->moved);
+    task_sleep(world->tasks, 1000);
     ck_assert(strstr(spec_of(&RESOURCE_NETWORK_POLICY, "podinfo-primary"), "another"));
 }
 
