@@ -254,6 +254,8 @@ trafficPolicy: {$by_address}|CM768
 END
     policy 'loadBalancer: {simple: RANDOM}'
     route
+    echo '--- {apiVersion: autoscaling.k8s.io/v1, kind: VerticalPodAutoscaler, metadata: {name: web, namespace: shop},
+      spec: {targetRef: {kind: Deployment, name: web}}}' >>app.yaml # copy mode loses this
     "$coalmine" init app.yaml >"$out" 2>"$err" || [ $? = 1 ]
     says 'with --in-place, your Service'
 }

@@ -199,7 +199,7 @@ test_check_reads_the_destination_rules_of_a_cluster() {
     serve first.yaml app.yaml
     create networking.istio.io/v1beta1 namespaces/test/destinationrules 'kind: "DestinationRule", metadata: {name: "web"},
       spec: {host: "web", trafficPolicy: {loadBalancer: {consistentHash: {httpHeaderName: "x-user"}}}}'
-    exits 0 "$coalmine" check --kubeconfig kubeconfig -n test canary.yaml
+    exits 0 "$coalmine" check --profile flagger-1.44 --kubeconfig kubeconfig -n test canary.yaml
     says CM720
 }
 

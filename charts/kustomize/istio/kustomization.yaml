@@ -12,3 +12,9 @@ patches:
     - op: add
       path: /rules/-
       value: {apiGroups: [networking.istio.io], resources: [virtualservices, destinationrules], verbs: [get, list, watch, create, update]}
+    - op: add
+      path: /rules/-
+      value: {apiGroups: [security.istio.io], resources: [authorizationpolicies, peerauthentications, requestauthentications], verbs: [create, update, delete]}
+    - op: add
+      path: /rules/-
+      value: {apiGroups: [networking.istio.io], resources: [sidecars], verbs: [create, update, delete]}

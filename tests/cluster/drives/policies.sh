@@ -26,7 +26,8 @@ kinds+=,sidecars,poddisruptionbudgets
 rights policies
 operator operator
 shop='{matchLabels: {app: shop}}'
-object() { echo "--- {apiVersion: $1, kind: $2, metadata: {name: $3}, spec: {$4}}"; }
+object() { echo "---
+{apiVersion: $1, kind: $2, metadata: {name: $3}, spec: {$4}}"; }
 policies() {
     object networking.k8s.io/v1 NetworkPolicy shop "podSelector: $shop, ingress: [{ports: [{port: 9898}], from: [{podSelector: {matchLabels: {app: front}}}]}]"
     object cilium.io/v2 CiliumNetworkPolicy shop "endpointSelector: $shop, ingress: [{fromEntities: [cluster]}]"
