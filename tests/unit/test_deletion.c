@@ -366,7 +366,7 @@ static void delete_and_make_again(struct opworld *v)
     opworld_install(v, "istio", OPWORLD_STEPS);
     task_sleep(v->tasks, 75000);
     reads_at_rest = v->reads;
-    task_sleep(v->tasks, 200000);
+    task_sleep(v->tasks, 145000); /* the first watches are renewed after 300 s at the earliest */
     reads_at_rest = v->reads - reads_at_rest;
 }
 

@@ -172,7 +172,7 @@ START_TEST(tell_the_end)
 {
     unsigned silent = 0;
 
-    for (uint64_t n = 1; n < 45; n++) {
+    for (uint64_t n = 1; n < 75; n++) {
         opworld_release(&w);
         opworld_init(&w, n);
         choose(_i, DEV_TELL_THE_END);

@@ -273,6 +273,7 @@ START_TEST(both_services_follow_the_destination_rule)
     ck_assert_str_eq(spec_of(r, "podinfo-canary"),
                      "{\"host\":\"podinfo-canary\",\"trafficPolicy\":{\"connectionPool\":{\"tcp\":{"
                      "\"maxConnections\":7}}}}");
+    ck_assert_uint_eq(json_count(object_owners(get(r, "podinfo-canary"))), 2);
     expect_no_writes();
     object(r, "mine", "host: podinfo, trafficPolicy: {tls: {mode: ISTIO_MUTUAL}}");
     opworld_run_for(&w, MINUTE);

@@ -141,7 +141,8 @@ static void allow(const char *groups)
     w.user = "operator";
     apply("{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: op}, "
           "rules: [{apiGroups: ['', apps, autoscaling, flagger.app, networking.istio.io, %s], "
-          "resources: ['*'], verbs: ['*']}]}",
+          "resources: ['*'], verbs: ['*']}, {apiGroups: [policy, networking.k8s.io], resources: "
+          "[poddisruptionbudgets, networkpolicies], verbs: [list, watch]}]}",
           groups);
     apply("{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: "
           "op}, roleRef: {kind: ClusterRole, name: op}, subjects: [{kind: User, name: operator}]}");

@@ -86,6 +86,10 @@ void policy_writes_send(struct op_tick *t, const struct object_plan *plan, enum 
             kube_cache_observe(f->cache, answer);
         else if (code != 0 && (w->verb != WRITE_DELETE || code != -ENOENT))
             add_failure(f, w, effect, &error, failed);
+        if (code == 0 && w->verb == WRITE_POST && is_mesh_resource(w->resource)) {
+            (void)feed_find(t->op, w->resource, false, NULL); /* second_owner.c searches it then */
+            t->job->ask->owners_hash = 0;
+        }
         json_free(answer);
     }
 }
