@@ -39,6 +39,7 @@ struct metric_model {
     const struct metric_variable *variables; /* templateVariables, in any order */
     size_t variable_count;
     struct metric_pods pods;
+    bool subtracts; /* a built-in query subtracts counters, in place of rate() */
 };
 
 enum answer_outcome {
@@ -58,6 +59,7 @@ struct metric_answer {
     bool says_no;           /* the value stands for the source's own verdict: see metric_keep_no */
     bool is_pending;        /* ANSWER_ERROR: the data of the window are on their way (settling.h) */
     bool is_early;          /* the value is too high, and must pass no check (settling.h) */
+    bool is_refused;        /* ANSWER_ERROR: Prometheus cannot run this query (400 or 422) */
     bool is_late;           /* ANSWER_NONE: there is an older value, and `text` gives its age */
 };
 

@@ -1,4 +1,4 @@
-# A version that is slow while its caches fill: three checks fail, and it goes on once it is warm.
+# A version that is slow while its caches fill: two checks fail, and it goes on after a whole good window.
 title: a version that has to warm up
 canary:
   provider: istio
@@ -15,4 +15,4 @@ model:
     v2: {warmup: {for: 2m, slowdown: 5}}
 expect:
   phase: Succeeded
-  checks: {request-duration: {fail: 3}}
+  checks: {request-duration: {fail: 2}}

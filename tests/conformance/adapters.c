@@ -77,8 +77,8 @@ static const struct metric_variable variables[] = {{"zone", "eu"}, {"rack", "7"}
 
 static struct metric_model model(const char *interval)
 {
-    return (struct metric_model){"web", "prod",   "podinfo", "frontend", "ing",
-                                 "rt",  interval, variables, 2,          {0}};
+    return (struct metric_model){"web",    "prod",    "podinfo", "frontend", "ing", "rt",
+                                 interval, variables, 2,         {0},        false};
 }
 
 /* Blanks at both ends do not count: the record folds them. */

@@ -19,8 +19,8 @@ static void on_word(void *ctx, enum template_word kind, const char *name, size_t
 static int try_input(const uint8_t *data, size_t size)
 {
     static const struct metric_variable variables[] = {{"zone", "eu"}, {"rack", "7"}};
-    struct metric_model m = {"web", "prod", "podinfo", "frontend", "ing",
-                             "rt",  "1m",   variables, 2,          {0}};
+    struct metric_model m = {"web", "prod",    "podinfo", "frontend", "ing", "rt",
+                             "1m",  variables, 2,         {0},        false};
     struct arena *a = arena_new(16u << 20);
     struct strbuf out = STRBUF_INIT;
     struct template_error e;

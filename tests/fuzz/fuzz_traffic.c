@@ -25,16 +25,13 @@ static void try_trace(struct arena *arena, struct diags *diags, const char *text
 
 static void try_histogram(struct arena *arena, struct diags *diags, const char *text, size_t len)
 {
-    struct whatif_model m = whatif_model_default();
     struct latency h;
     double before = 0;
 
     if (histogram_read(&h, arena, diags, "f", text, len, 0) != 0)
         return;
-    m.latency = true;
-    m.version.latency = h;
     for (uint32_t i = 0; i < h.count; i++) {
-        double share = model_latency_cdf(&m, h.ms[i]);
+        double share = latency_share(&h, h.ms[i]);
 
         assert(share >= before - 1e-9 && share <= 1 + 1e-9);
         before = share;

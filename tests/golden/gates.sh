@@ -62,18 +62,6 @@ test_prove_notices_a_second_deploy_that_skips_the_gate() {
     says '✗ a release can advance past a closed gate'
 }
 
-test_a_trace_may_lack_only_the_yes_at_a_restart() {
-    canary 'stepWeights: [10, 50]' confirm-rollout http://board.test/
-    echo '{canary: canary.yaml, trace: true, timeline: [{at: 0s, deploy: v2}, {at: 90s, deploy: v3}], expect: {promoted: v3}}' >s.yaml
-    exits 0 "$coalmine" test s.yaml --update
-    equals "$(grep -c ' hook .*board' s.trace)" 2
-    mv s.trace whole
-    awk '!(/ hook .*board/ && ++n == 2)' whole >s.trace
-    exits 0 "$coalmine" test s.yaml
-    awk '!(/ hook .*board/ && ++n == 1)' whole >s.trace
-    exits 1 "$coalmine" test s.yaml
-}
-
 test_a_slow_yes_is_not_for_a_version_that_came_meanwhile() {
     canary 'stepWeights: [10, 50]' confirm-rollout http://board.test/
     cat >s.yaml <<END

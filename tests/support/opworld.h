@@ -38,6 +38,7 @@ struct opworld {
     const double *canary_samples, *primary_samples;
     size_t sample_count;
     bool canary_has_no_values; /* only queries about the primary find series */
+    int count_status;          /* the HTTP error for a query that subtracts counters; 0 = none */
     /* A query is empty unless its window is longer than this. The canary needs 5 seconds more. */
     long samples_late_s;
     double counts[2]

@@ -438,6 +438,18 @@ static void deploy_with_late_data(void)
     deploy_bad();
 }
 
+/* Let the last check wait for requests, and the version break meanwhile. */
+static void deploy_with_few_requests(void)
+{
+    w.counts[0][0] = 20;
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+}
+
+static void begin_to_fail(void)
+{
+    w.metric = 50;
+}
+
 static void expect_on_screen(const char *words)
 {
     const char *screen = user_status();
@@ -496,6 +508,7 @@ static const struct way_out {
     [FOR_NEXT_CHECK]   = {forgive_one_check, "its next check", do_nothing},
     [FOR_LATE_DATA]    = {deploy_with_late_data, "the newest data", do_nothing},
     [FOR_PERMISSION]   = {use_alert_provider_of_another_team, "a setting changed", share_namespace},
+    [FOR_MORE_REQUESTS] = {deploy_with_few_requests, "20 of 100 requests", begin_to_fail},
 };
 /* clang-format on */
 

@@ -244,8 +244,8 @@ START_TEST(each_builtin_query_sees_the_canary_and_nobody_else)
                         .runs_per_node = s->kind == TARGET_DAEMONSET,
                         .deviations = PROFILE_DEFAULT};
     char ingress[16];
-    struct metric_model m = {s->target, "prod", s->target, s->service, ingress,
-                             "rt",      "1m",   NULL,      0,          {0}};
+    struct metric_model m = {s->target, "prod", s->target, s->service, ingress, "rt",
+                             "1m",      NULL,   0,         {0},        false};
     const struct builtin *b = builtin_of(&spec);
     const char *query = "", *why = "";
     double rate, duration;
@@ -345,7 +345,8 @@ END_TEST
 static double ask_template(struct metric_provider *p, const struct series *s, const char *side,
                            const struct node *object)
 {
-    struct metric_model m = {s->target, "prod", s->target, s->service, "", "", "1m", NULL, 0, {0}};
+    struct metric_model m = {s->target, "prod", s->target, s->service, "",   "",
+                             "1m",      NULL,   0,         {0},        false};
     const char *why = "", *query;
     struct metric_answer a;
     char text[2000], *at;

@@ -226,6 +226,8 @@ START_TEST(an_empty_answer_fails_once_chance_cannot_explain_it)
 
     w.canary_has_no_values = true;
     w.counts[1][0] = cases[_i].primary;
+    /* Otherwise the checks of the first minute wait in any case. */
+    w.options.deviations = deviations_without(w.options.deviations, DEV_COUNTED_REQUESTS);
     release("", RATE);
     opworld_run_for(&w, 120000);
     for (const char *s = strbuf_str(&w.log); (s = strstr(s, "Wait for more requests")) != NULL; s++)

@@ -298,8 +298,8 @@ static struct metric_answer ask(const struct metric_provider *p, const char *que
 
 START_TEST(a_real_prometheus_answers)
 {
-    struct metric_model m = {"web",     "prod", "podinfo", "podinfo", "podinfo",
-                             "podinfo", "1m",   NULL,      0,         {0}};
+    struct metric_model m = {"web", "prod", "podinfo", "podinfo", "podinfo", "podinfo",
+                             "1m",  NULL,   0,         {0},       false};
     const struct builtin *b = builtin_find("kubernetes", BUILTIN_AS_FLAGGER);
     struct metric_provider *p = prometheus_wait(arena, http);
     struct metric_answer a;

@@ -127,8 +127,11 @@ static const char *draw_rate(struct rng *rng, const char *name)
     const char *selector = arena_printf(arena, "%s{%s}", name, PICK(rng, matchers));
     const char *function = PICK(rng, functions);
 
-    return function ? arena_printf(arena, "%s(%s[64s])", function, selector)
-                    : arena_printf(arena, "(%s)", promql_count(arena, selector, "64s"));
+    return function
+               ? arena_printf(arena, "%s(%s[64s])", function, selector)
+               : arena_printf(
+                     arena, "(%s)",
+                     promql_count(arena, &(struct promql_counter){.selector = selector}, "64s"));
 }
 
 static const char *draw_aggregation(struct rng *rng, const char *of)
@@ -248,8 +251,9 @@ START_TEST(a_count_sees_first_errors_a_restart_and_a_lone_sample)
     struct http_client *http = http_client_curl_new();
     struct prometheus server = server_of(http);
     const char *why = NULL;
-    const cJSON *all =
-        prometheus_ask(&server, arena, promql_count(arena, "young", "1m"), NULL, &why);
+    const cJSON *all = prometheus_ask(
+        &server, arena, promql_count(arena, &(struct promql_counter){.selector = "young"}, "1m"),
+        NULL, &why);
     double value;
 
     ck_assert_msg(cJSON_GetArraySize(all) == 3, "%s", why ? why : "not three series");

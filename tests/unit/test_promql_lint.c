@@ -153,7 +153,8 @@ START_TEST(every_builtin_query_passes)
     static const char *const keys[] = {"appmesh", "linkerd",    "istio",   "contour", "gloo",
                                        "nginx",   "kubernetes", "skipper", "traefik", "osm",
                                        "kuma",    "apisix",     "knative"};
-    struct metric_model m = {"web", "prod", "podinfo", "frontend", "ing", "rt", "1m", NULL, 0, {0}};
+    struct metric_model m = {"web", "prod", "podinfo", "frontend", "ing", "rt",
+                             "1m",  NULL,   0,         {0},        false};
     struct arena *a = arena_new(0);
 
     for (size_t i = 0; i < 2 * sizeof keys / sizeof *keys; i++) {
@@ -199,7 +200,8 @@ static const struct {
 };
 START_TEST(counts_for_judges_follow_from_every_builtin_query)
 {
-    struct metric_model m = {"web", "prod", "podinfo", "frontend", "ing", "rt", "1m", NULL, 0, {0}};
+    struct metric_model m = {"web", "prod", "podinfo", "frontend", "ing", "rt",
+                             "1m",  NULL,   0,         {0},        false};
     const struct builtin *b = builtin_find(counted[_i].key, BUILTIN_STRICT);
     const char *queries[2], *why = NULL, *primary = NULL;
     struct arena *a = arena_new(0);

@@ -10,8 +10,8 @@
 #include "tests/support/suite.h"
 
 static const struct metric_variable variables[] = {{"zone", "eu"}, {"rack", "7"}};
-static const struct metric_model model = {"web", "prod", "podinfo", "frontend", "ing",
-                                          "rt",  "1m",   variables, 2,          {0}};
+static const struct metric_model model = {"web", "prod",    "podinfo", "frontend", "ing", "rt",
+                                          "1m",  variables, 2,         {0},        false};
 
 static const struct error_case {
     const char *text;

@@ -219,18 +219,16 @@ static void check_histogram(struct diags *diags)
                                           "%s/api/v1/query?query=sum%%20by(le)"
                                           "(http_request_duration_seconds_bucket)",
                                           url));
-    struct whatif_model m = {.slowdown = 1};
     struct latency h;
 
     ck_assert_ptr_nonnull(answer);
     ck_assert_int_eq(histogram_read(&h, arena, diags, "answer", answer, strlen(answer), 1000), 0);
-    m.version.latency = h;
     ck_assert_uint_eq(h.count, 1 + 2);
-    ck_assert(fabs(model_latency_cdf(&m, 50) - 0.9) < 0.05 && model_latency_cdf(&m, 500) >= 1);
+    ck_assert(fabs(latency_share(&h, 50) - 0.9) < 0.05 && latency_share(&h, 500) >= 1);
     /* and what the server itself exposes, its name in it */
     answer = get(arena_printf(arena, "http://127.0.0.1:%u/metrics", server_port(server)));
     ck_assert_int_eq(histogram_read(&h, arena, diags, "metrics", answer, strlen(answer), 0), 0);
-    ck_assert(h.count == 2 && h.bounds_ms[0] >= 50 && h.bounds_ms[0] <= 50);
+    ck_assert(h.count == 1 + 2 && h.ms[1] >= 50 && h.ms[1] <= 50);
 }
 
 /* A judge's samples: the operator's own range query against the real server. */

@@ -53,6 +53,7 @@ struct evidence {
     const char *error;                      /* why the answer cannot be read, or NULL */
     const char *partial;                    /* which part of the answer is missing, or NULL */
     const char *none; /* what to say when there is no value; NULL = "no values found" */
+    bool is_refused;  /* with `error`: see struct metric_answer */
     bool is_range;    /* a range where one value was wanted */
     bool has_last_only; /* the source keeps its last value, and does not list windows */
     bool empty_is_final; /* a window that the source shows as empty gets no value later */

@@ -34,6 +34,7 @@ struct metric_model metric_model_of(struct arena *arena, const struct spec *spec
         .ingress = spec->ingress_name,
         .route = spec->route_name,
         .interval = metric->interval,
+        .subtracts = metric->subtracts,
         .variables = variables,
         .variable_count = variables ? metric->variable_count : 0,
         .pods = metric_pods_of(spec),

@@ -18,7 +18,9 @@ const char *unseen_query(struct arena *arena, const char *series, const char *se
 {
     const struct exporter *proxy = exporter_of_series(series);
     const char *count =
-        proxy && proxy->no_answer && selector ? promql_count(arena, selector, window) : NULL;
+        proxy && proxy->no_answer && selector
+            ? promql_count(arena, &(struct promql_counter){.selector = selector}, window)
+            : NULL;
 
     return count ? arena_printf(arena, "sum by (%s, protocol) (%s)", proxy->status, count) : NULL;
 }
