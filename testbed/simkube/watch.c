@@ -129,13 +129,16 @@ static void tell_bookmark(struct simkube_watch *w, struct strbuf *out, uint64_t 
     } else {
         bool meta = w->form == SK_FORM_METADATA;
 
-        strbuf_addf(out,
-                    "{\"type\":\"BOOKMARK\",\"object\":{\"kind\":\"%s\",\"apiVersion\":\"%s\","
-                    "\"metadata\":{"
-                    "\"resourceVersion\":\"%llu\"%s}}}\n",
-                    meta ? "PartialObjectMetadata" : w->kind->kind,
-                    meta ? "meta.k8s.io/v1" : w->version->group_version, (unsigned long long)rv,
-                    initial ? ",\"annotations\":{\"k8s.io/initial-events-end\":\"true\"}" : "");
+        /* An idle cluster sends little else, and printf is slow for long texts. */
+        strbuf_adds(out, "{\"type\":\"BOOKMARK\",\"object\":{\"kind\":\"");
+        strbuf_adds(out, meta ? "PartialObjectMetadata" : w->kind->kind);
+        strbuf_adds(out, "\",\"apiVersion\":\"");
+        strbuf_adds(out, meta ? "meta.k8s.io/v1" : w->version->group_version);
+        strbuf_adds(out, "\",\"metadata\":{\"resourceVersion\":\"");
+        json_add_to(out, &(const cJSON){.type = cJSON_Number, .valuedouble = (double)rv});
+        strbuf_adds(out, initial
+                             ? "\",\"annotations\":{\"k8s.io/initial-events-end\":\"true\"}}}}\n"
+                             : "\"}}}\n");
     }
     w->told_rv = rv;
 }
