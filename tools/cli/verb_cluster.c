@@ -31,6 +31,8 @@ static const char *plural_path(const cJSON *object, char *out, size_t size)
         {"Secret", "secrets", true},
         {"HorizontalPodAutoscaler", "horizontalpodautoscalers", true},
         {"Ingress", "ingresses", true},
+        {"NetworkPolicy", "networkpolicies", true},
+        {"PodDisruptionBudget", "poddisruptionbudgets", true},
         {"Canary", "canaries", true},
         {"MetricTemplate", "metrictemplates", true},
         {"AlertProvider", "alertproviders", true},
