@@ -329,6 +329,26 @@ START_TEST(a_team_that_names_the_primary_gets_no_copy)
 }
 END_TEST
 
+START_TEST(a_copy_gives_way_to_the_users_own)
+{
+    const struct resource *r = &RESOURCE_NETWORK_POLICY;
+
+    network("podinfo", "podSelector: " APP("podinfo") ", " FROM("front"));
+    install("kubernetes");
+    if (_i == 0)
+        network("podinfo", "podSelector: " BOTH ", " FROM("front"));
+    else
+        opworld_patch(&w, POLICIES "podinfo-primary",
+                      "{\"metadata\":{\"annotations\":{\"kubectl.kubernetes.io/last-applied-"
+                      "configuration\":\"{}\"}},\"spec\":{\"ingress\":null}}");
+    opworld_run_for(&w, MINUTE);
+    ck_assert_int_eq(get(r, "podinfo-primary") != NULL, _i == 1);
+    ck_assert(!strstr(spec_of(r, "podinfo-primary"), "front"));
+    ck_assert_ptr_null(get(r, "podinfo-podinfo-primary"));
+    ck_assert_ptr_null(routed());
+}
+END_TEST
+
 /* ---- an existing primary ---- */
 
 START_TEST(an_old_primary_gets_all_copies_when_a_policy_is_edited)
@@ -401,6 +421,25 @@ START_TEST(a_permission_that_comes_late_cuts_no_caller_off)
     opworld_run_for(&w, MINUTE);
     ck_assert(reports("AuthorizationPolicy podinfo.test"));
     ck_assert_ptr_null(get(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo-primary"));
+}
+END_TEST
+
+START_TEST(an_old_primary_gets_no_copy_while_one_is_refused)
+{
+    const struct resource *r = &RESOURCE_NETWORK_POLICY;
+
+    opworld_add_kind(&w, &RESOURCE_ISTIO_AUTHORIZATION);
+    object(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo", "selector: " APP("podinfo"));
+    grant("list, watch");
+    install_as_flagger("kubernetes");
+    network("podinfo", "podSelector: " APP("podinfo") ", " FROM("front"));
+    opworld_run_for(&w, MINUTE);
+    ck_assert_ptr_null(get(r, "podinfo-primary"));
+    ck_assert(reports("add istio to the chart's value providers"));
+    grant("'*'");
+    opworld_run_for(&w, MINUTE);
+    ck_assert_ptr_nonnull(get(r, "podinfo-primary"));
+    ck_assert_ptr_nonnull(get(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo-primary"));
 }
 END_TEST
 
@@ -523,11 +562,13 @@ static const struct test tests[] = {
     TEST(both_services_follow_the_destination_rule),
     TEST_TIMES(a_copy_follows_an_edit_in_every_state, 5),
     TEST(a_team_that_names_the_primary_gets_no_copy),
+    TEST_TIMES(a_copy_gives_way_to_the_users_own, 2),
     GROUP("old primaries", .setup = start, .teardown = teardown),
     TEST(an_old_primary_gets_all_copies_when_a_policy_is_edited),
     TEST(an_old_primary_gets_its_copy_after_weights_in_the_mesh),
     TEST(an_old_primary_gets_no_budget_that_blocks_every_drain),
     TEST(a_permission_that_comes_late_cuts_no_caller_off),
+    TEST(an_old_primary_gets_no_copy_while_one_is_refused),
     GROUP("stops", .setup = start, .teardown = teardown),
     TEST(a_copy_that_may_not_be_written_stops_a_new_canary),
     TEST_EACH(a_proven_loss_stops_a_new_canary_before_any_copy, stops),

@@ -189,7 +189,7 @@ void neighbours_free(struct feed *f);
 /* The keys that the last review of a Canary's policies has searched. */
 struct policy_reads {
     struct read *items;
-    uint32_t count;
+    size_t count, cap;
     uint32_t all; /* policy_changes.all when they were last found unchanged */
 };
 /* Is this kind indexed by policy_keys()? */

@@ -4,9 +4,9 @@
  */
 #include <stdlib.h>
 
-#include "adapters/base/json_build.h"
 #include "adapters/operator/base/tick.h"
 #include "adapters/workload/policy_selectors.h"
+#include "sim/array.h"
 
 #define KEY_OF_ALL_KINDS 0
 
@@ -45,11 +45,12 @@ static void note_key(struct job *j, uint64_t key)
     struct policy_reads *reads = &j->reads.policies;
     const uint16_t place = place_of(key);
 
-    for (uint32_t i = 0; i < reads->count; i++) {
+    for (size_t i = 0; i < reads->count; i++) {
         if (reads->items[i].place == place)
             return;
     }
-    reads->items = or_abort(realloc(reads->items, (reads->count + 1) * sizeof *reads->items));
+    if (!RESERVE(reads->items, reads->cap, reads->count + 1))
+        abort(); /* an unnoted key would leave a copy stale */
     reads->items[reads->count++] = (struct read){place, j->op->cluster.policies.places[place]};
 }
 
@@ -76,7 +77,7 @@ bool policy_reads_are_stale(struct job *j)
 
     if (reads->all == changes->all)
         return false;
-    for (uint32_t i = 0; i < reads->count; i++) {
+    for (size_t i = 0; i < reads->count; i++) {
         if (changes->places[reads->items[i].place] != reads->items[i].changes)
             return true;
     }
