@@ -1,0 +1,240 @@
+#!/usr/bin/env bash
+# With ample traffic, every command gives one verdict and one duration. Each seed makes a service and a Canary. The Canary bounds
+# a mean or a percentile, once a little above and once a little below the value that a single release reads.
+# SEEDS='7 8' picks seeds, and KEEP=FOLDER keeps their files.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+seed_count=30
+rps=20000
+margin=5 # percent; chance moves a value by less than 2% at this traffic
+modes=(router pods in-place)
+measures=(mean 50 90 95 99)
+declare pods interval threshold weights median_ms spread source states_mean metric # see draw
+
+pick() { # VARIABLE VALUE...: draw one of the values
+    state=$(((state * 1103515245 + 12345) % 2147483648))
+    local values=("${@:2}")
+    printf -v "$1" %s "${values[(state >> 12) % ${#values[@]}]}"
+}
+
+draw() { # SEED: any 15 seeds in a row have each measure in each mode
+    state=$(($1 * 2654435761 % 2147483648))
+    mode=${modes[$1 % 3]} measure=${measures[$1 % 5]}
+    pick pods 2 4 10
+    pick interval 60 60 30
+    pick threshold 1 2 3
+    pick weights '10, 30, 50' '20, 40' '25, 50, 75'
+    pick median_ms 40 80 150 400
+    pick spread 2 3 5 10 25 # p99 over the median
+    pick source file file option
+    pick metric built-in built-in template
+    pick states_mean 0 1
+    options=(--rps "$rps")
+    [ "$source" = file ] || options+=(--latency "${median_ms}ms,$((median_ms * spread))ms")
+}
+
+true_value() { # of the log-normal distribution
+    awk -v median="$median_ms" -v spread="$spread" -v measure="$measure" 'BEGIN {
+        z[50] = 0; z[90] = 1.281552; z[95] = 1.644854; z[99] = 2.326348; sigma = log(spread) / z[99]
+        print median * exp(sigma * (measure == "mean" ? sigma / 2 : z[measure])) }'
+}
+
+# ---- the files ----
+
+workload() {
+    cat <<END
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, namespace: test}
+spec: {replicas: $pods, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [
+  {name: web, image: "web:v1", ports: [{name: http, containerPort: 8080}], readinessProbe: {httpGet: {path: /ready, port: http}}}]}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web, namespace: test}
+spec: {selector: {app: web}, ports: [{name: http, port: 80, targetPort: http}]}
+END
+}
+series() {
+    local labels='namespace: [], pod: [], status: []' mean=''
+    [ "$states_mean" = 0 ] || mean=", mean: $(measure=mean true_value)ms"
+    cat <<END
+apiVersion: coalmine.dev/v1alpha1
+kind: MetricSeries
+metadata: {name: web, namespace: test}
+spec: {requests: $rps, latency: {p50: ${median_ms}ms, p99: $((median_ms * spread))ms$mean}, series: [{name: http_seconds_count, labels: {$labels}},
+  {name: http_seconds_sum, labels: {$labels}}, {name: http_seconds_bucket, labels: {$labels, le: []}}]}
+END
+}
+template() {
+    local of='{namespace="{{ namespace }}",pod=~"{{ pods }}"}[1m]' query
+    query="histogram_quantile(0.$measure, sum by (le) (rate(http_seconds_bucket$of)))"
+    [ "$measure" != mean ] || query="sum(rate(http_seconds_sum$of)) / sum(rate(http_seconds_count$of))"
+    cat <<END
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: latency, namespace: test}
+spec: {provider: {type: prometheus, address: "http://prometheus.monitoring:9090"}, query: '1000 * $query'}
+END
+}
+canary() { # BOUND_MS
+    local provider=kubernetes notes="coalmine.dev/series: http_seconds_count percentile=$measure" latency='name: request-duration'
+    case $mode in
+    router) provider=istio ;;
+    pods) notes+=', coalmine.dev/weight-by: pods' ;;
+    in-place) notes+=', coalmine.dev/in-place: "true"' ;;
+    esac
+    [ "$metric" = built-in ] || latency='name: latency, templateRef: {name: latency}'
+    cat <<END
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: web, namespace: test, annotations: {$notes}}
+spec: {provider: $provider, targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, targetPort: http},
+  analysis: {interval: ${interval}s, threshold: $threshold, stepWeights: [$weights], metrics: [
+    {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}, {$latency, interval: 1m, thresholdRange: {max: $1}}]}}
+END
+}
+write_files() { # BOUND_MS
+    {
+        canary "$1" && echo --- && workload
+        [ "$metric" = built-in ] || { echo --- && template; }
+        [ "$source" = option ] || { echo --- && series; }
+    } >app.yaml
+    [ -z "${KEEP-}" ] || { mkdir -p "$KEEP" && cp app.yaml "$KEEP/$seed-$1.yaml"; }
+}
+
+# ---- the answers for app.yaml: "promoted SECONDS" or "rolled-back"; a command that has no time leaves it out ----
+
+of_release='if .phase == "Succeeded" then "promoted \(.settledMs / 1000 | round)" else .phase | sub("Failed"; "rolled-back") end'
+of_chance() { # FILTER_OF_ROLLBACKS FILTER_OF_SECONDS
+    jq -r "if $1 <= 0.05 then \"promoted \\($2 | round)\" elif $1 >= 0.95 then \"rolled-back\" else \"undecided\" end" "$out"
+}
+
+ask_simulate() { # OPTION...
+    exits 0 "$coalmine" simulate app.yaml "${options[@]}" "$@" -o json
+    jq -r ".[0].canaries[0] | $of_release" "$out"
+}
+ask_sweep() { # OPTION...
+    exits 0 "$coalmine" sweep app.yaml "${options[@]}" --errors "${2-0}" --runs 40 --threads 1 -o json
+    of_chance '.cells[0].rollback.p' '.cells[0].durationSeconds.median'
+}
+ask_test() {
+    "$coalmine" test app.yaml >"$out" || true
+    sed -nE 's/.*: promotes a healthy release.*/promoted/p; s/.*: rolls back a healthy release.*/rolled-back/p' "$out"
+}
+ask_dashboard() { # leaves the answer in $out
+    jq -Rs '{yaml: ., errors: 0}' app.yaml |
+        curl -fsS --noproxy '*' -H "Coalmine-Key: $key" -H 'Content-Type: application/json' --data-binary @- "$url/api/v1/play" >"$out"
+    jq -r ".run.canaries[0] | $of_release" "$out"
+}
+ask_chances() { of_chance '.chances.falseRollback.p' '.chances.falseRollback.medianSeconds'; } # after ask_dashboard
+ask_explain() {
+    exits 0 "$coalmine" explain app.yaml -o json
+    jq -r '"promoted \(.[0].tookMs / 1000 | round)"' "$out"
+}
+ask_prove() {
+    exits 0 "$coalmine" prove app.yaml --mishaps 0 --no-stories -o json
+    jq -e '.[0].claims[] | select(.id == "done-within") | .ms / 1000' "$out"
+}
+
+start_dashboard() {
+    : >url
+    "$coalmine" ui --port 0 app.yaml >url 2>ui.log &
+    server=$!
+    trap 'kill "$server"' EXIT
+    while [ ! -s url ] && kill -0 "$server"; do sleep 0.05; done
+    url=$(sed 's|/#key=.*||' url) key=$(sed 's|.*#key=||' url)
+}
+
+# ---- the comparison ----
+
+differ() { echo "seed $seed ($mode, $measure, $source, $metric): $*"; }
+
+compare() { # WHAT VERDICT COMMAND...: print a line for each command that differs from the verdict, or in its time from the first
+    local command answer verdict seconds first='' slack=$interval
+    # In place, no tick hides the pods' start, and the commands add that time only from a minute on.
+    [ "$mode" != in-place ] || slack=60
+    for command in "${@:3}"; do
+        answer=$("ask_$command" ${errors:+--errors "$errors"})
+        read -r verdict seconds <<<"$answer"
+        first=${first:-$seconds}
+        if [ "$verdict" != "$2" ]; then
+            differ "$1: $command says '$answer', not $2"
+        elif [ -n "$seconds" ] && ((seconds - first > slack || first - seconds > slack)); then
+            differ "$1: $command takes ${seconds}s, but $3 ${first}s"
+        fi
+    done
+}
+
+read_value() { # the latency that the last check of a single release reads
+    write_files 1000000
+    ask_simulate >/dev/null
+    jq -e '[.. | objects | select(.kind == "check" and .metric != "request-success-rate") | .value] | last' "$out"
+}
+percent_of() { awk -v percent="$1" -v value="$2" 'BEGIN { printf "%d\n", percent * value / 100 + 0.5 }'; }
+
+compare_proof() { # Its worst case has up to two intervals for the pods, and five seconds for the proxies.
+    local worst seconds
+    worst=$(ask_prove) seconds=$(ask_simulate) && seconds=${seconds#* }
+    ((seconds <= worst && worst <= seconds + 2 * interval + 5)) || differ "prove allows ${worst}s, but simulate takes ${seconds}s"
+}
+
+compare_seed() {
+    local value commands=(simulate sweep) errors=''
+    draw "$seed"
+    [ "$source" = option ] || commands+=(dashboard chances)
+    # `test` fails no Canary for a mean that nobody has stated.
+    [[ $source == option || $measure$states_mean == mean0 ]] || commands+=(test)
+    value=$(read_value)
+    # A percentile of --latency is read in buckets.
+    if [ "$source" = file ] || [ "$measure" = mean ]; then
+        awk -v a="$value" -v b="$(true_value)" 'BEGIN { exit !(a > 0.999 * b && a < 1.001 * b) }' || differ "it reads $value, not $(true_value)"
+    fi
+    write_files "$(percent_of $((100 - margin)) "$value")"
+    compare 'a bound below the value' rolled-back "${commands[@]}"
+    write_files "$(percent_of $((100 + margin)) "$value")"
+    compare 'a bound above the value' promoted "${commands[@]}" explain
+    compare_proof
+    errors=0.8%
+    compare 'errors within the bound' promoted simulate sweep
+    errors=1.2%
+    compare 'errors beyond the bound' rolled-back simulate sweep
+}
+
+test_every_command_gives_one_verdict_and_one_duration() {
+    shopt -s inherit_errexit
+    seed=1 && draw "$seed" && write_files 1000
+    start_dashboard
+    for seed in ${SEEDS-$(seq "$seed_count")}; do compare_seed; done >differences
+    [ ! -s differences ] || fail "$(cat differences)"
+}
+
+# ---- the Canary of init ----
+
+ask_init() { # OPTION...: writes app.yaml
+    exits 0 "$coalmine" init workload.yaml "$@"
+    { cat "$out" && echo --- && cat workload.yaml; } >app.yaml
+    sed -nE 's/^ *A release +(usually )?takes ([0-9]+)m[ ;].*/\2/p' "$err" | awk '{ print "promoted", 60 * $1 }'
+}
+ask_schedule() { # as ask_sweep, but also for a Canary without metrics
+    exits 0 "$coalmine" sweep app.yaml --rps "$rps" --load-rps "$rps" --errors 0 --runs 40 --threads 1 -o json
+    of_chance '.cells[0].rollback.p' '.cells[0].durationSeconds.median'
+}
+
+test_init_says_how_long_its_canary_takes() {
+    local how said options=(--rps "$rps") interval=60
+    shopt -s inherit_errexit
+    for pods in 1 2 4 10; do
+        workload >workload.yaml
+        for how in '' --in-place '--provider istio' '--provider linkerd'; do
+            # shellcheck disable=SC2086 # an option and its value
+            said=$(ask_init $how)
+            equals "$pods pods, init $how: $said" "$pods pods, init $how: $(ask_schedule)"
+            seed="$pods pods" mode=$how measure='' source='' metric='' errors='' compare init promoted schedule simulate
+        done
+    done >differences
+    [ ! -s differences ] || fail "$(cat differences)"
+}
+
+run_cases
