@@ -136,8 +136,8 @@ static void measure(const struct kind *kind, const char *self)
         model.assumed_scrape_ms = SCRAPE_ASSUMED_MS;
         model.scrape_ms = whatif_fit_scrapes(&canary.spec, &none, &model, &metrics);
     }
-    model.rps = kind->rps;
-    model.errors = model.errors_before = 0.001;
+    model.arrivals.rps = kind->rps;
+    model.version.onset_errors = model.version.errors = 0.001;
     model.latency = !kind->is_quiet; /* as in a sweep without --latency */
     model.latency_counts = kind->counts;
     if (policy_make(&policy, &canary.spec, &metrics) != 0 ||

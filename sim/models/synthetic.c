@@ -86,7 +86,8 @@ int service_history(struct history *ret_history, const struct service_traits *t,
                         .scrape_ms = t->scrape_ms,
                         .count = days * DAY_MINUTES,
                         .bound_count = BOUNDS};
-    struct whatif_model day = whatif_model_default();
+    struct arrivals day = {.diurnal_period_ms = (ms_t)DAY_MINUTES * MINUTE_MS};
+    ms_t next = MS_NEVER;
     struct rng rng = rng_init(seed, 0, STREAM_MINUTES);
     double steps[2][BOUNDS], stumble_errors = 0;
     bool bursts = false, stumbles = false;
@@ -102,7 +103,7 @@ int service_history(struct history *ret_history, const struct service_traits *t,
     day.diurnal_amplitude = (1 - t->night) / (1 + t->night);
     day.diurnal_phase_ms = (ms_t)15 * 60 * MINUTE_MS; /* the sine is highest at 15:00 */
     for (uint32_t i = 0; i < h.count; i++) {
-        double rate = model_rate(&day, (ms_t)i * MINUTE_MS);
+        double rate = arrivals_rate(&day, (ms_t)i * MINUTE_MS, &next);
         uint64_t n;
 
         if (!stumbles)

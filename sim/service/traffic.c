@@ -21,6 +21,11 @@ static double sine_of_turns(double turns)
     return x + x * sum;
 }
 
+static uint32_t slots_of(const struct arrivals *a)
+{
+    return a->trace ? a->trace_count : 0;
+}
+
 static double scaled_trace(const struct arrivals *a, double recorded)
 {
     return a->rps > 0 ? a->rps * recorded : recorded;
@@ -35,7 +40,7 @@ double arrivals_rate(const struct arrivals *a, ms_t at_ms, ms_t *next)
         rate = a->steps[i].per_second;
     if (i < a->step_count && a->steps[i].at_ms < *next)
         *next = a->steps[i].at_ms;
-    if (a->trace_count > 0)
+    if (slots_of(a) > 0)
         rate = scaled_trace(a, a->trace[(uint64_t)(at_ms / a->trace_slot_ms) % a->trace_count]);
     if (a->diurnal_amplitude > 0)
         rate *= 1 + a->diurnal_amplitude * sine_of_turns((double)(at_ms + a->diurnal_phase_ms) /
@@ -47,7 +52,7 @@ double arrivals_quietest(const struct arrivals *a)
 {
     double rps = a->rps;
 
-    for (uint32_t i = 0; i < a->trace_count; i++)
+    for (uint32_t i = 0; i < slots_of(a); i++)
         if (i == 0 || scaled_trace(a, a->trace[i]) < rps)
             rps = scaled_trace(a, a->trace[i]);
     return rps * (1 - a->diurnal_amplitude);
@@ -57,9 +62,9 @@ double arrivals_mean(const struct arrivals *a)
 {
     double sum = 0;
 
-    for (uint32_t i = 0; i < a->trace_count; i++)
+    for (uint32_t i = 0; i < slots_of(a); i++)
         sum += a->trace[i];
-    return a->trace_count > 0 ? scaled_trace(a, sum / a->trace_count) : a->rps;
+    return slots_of(a) > 0 ? scaled_trace(a, sum / a->trace_count) : a->rps;
 }
 
 double arrivals_checks_for(double wanted, double per_check)

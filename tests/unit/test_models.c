@@ -185,7 +185,7 @@ START_TEST(a_sweep_plays_judges_that_compare)
     ck_assert_msg((double)t.rolled_back <= 0.01 * runs + 3 * sqrt(0.01 * 0.99 * runs),
                   "%llu false rollbacks", (unsigned long long)t.rolled_back);
     whatif_tally_release(&t);
-    m.errors = m.errors_before = 0.01;
+    m.version.onset_errors = m.version.errors = 0.01;
     play(files[_i], m, runs, &t, &e);
     ck_assert_msg((double)t.rolled_back > 0.95 * runs, "%llu found",
                   (unsigned long long)t.rolled_back);
@@ -197,8 +197,8 @@ static struct whatif_model traffic(double rps, double errors)
 {
     struct whatif_model m = whatif_model_default();
 
-    m.rps = rps;
-    m.errors = m.errors_before = errors;
+    m.arrivals.rps = rps;
+    m.version.onset_errors = m.version.errors = errors;
     return m;
 }
 
@@ -214,15 +214,15 @@ START_TEST(simulation_agrees_with_the_exact_sum)
         struct whatif_exact e;
 
         m.latency = m.latency_counts = _i == 2;
-        empty_windows_fail = m.rps <= 5; /* checks that wait are not independent */
+        empty_windows_fail = m.arrivals.rps <= 5; /* checks that wait are not independent */
         play(_i == 2 ? "tests/golden/whatif/two-metrics.yaml" : pages[_i], m, runs, &t, &e);
         double p = (double)t.rolled_back / runs, se = sqrt(e.rollback * (1 - e.rollback) / runs);
         double bad = (double)t.bad / 1000 / runs;
         ck_assert(e.known && e.flaw == EXACT_TRUE);
         ck_assert_msg(fabs(p - e.rollback) < 4.5 * se + 2.0 / runs, "%g rps, %g: %g, exact %g",
-                      m.rps, m.errors, p, e.rollback);
+                      m.arrivals.rps, m.version.onset_errors, p, e.rollback);
         ck_assert_msg(fabs(bad - e.bad) < 0.05 * e.bad + 0.01, "%g rps, %g: %g bad, exact %g",
-                      m.rps, m.errors, bad, e.bad);
+                      m.arrivals.rps, m.version.onset_errors, bad, e.bad);
         ck_assert(fabs(e.rollback + e.promote + e.unfinished - 1) < 1e-9);
         whatif_tally_release(&t);
     }
@@ -278,23 +278,23 @@ START_TEST(other_arrivals_and_faults_follow_their_formulas)
     whatif_tally_release(&b);
     /* A recorded constant trace is thinned: the same mean. */
     same = m;
-    same.trace = constant;
-    same.trace_count = 3;
-    same.trace_slot_ms = 60000;
-    same.rps = 0;
+    same.arrivals.trace = constant;
+    same.arrivals.trace_count = 3;
+    same.arrivals.trace_slot_ms = 60000;
+    same.arrivals.rps = 0;
     play("docs/whatif/gloo.yaml", same, runs, &b, &e);
     ck_assert(fabs((double)a.requests - (double)b.requests) < 0.05 * (double)a.requests);
     whatif_tally_release(&b);
     /* However the counts of a slot are cut into cells, none is lost: 3 a minute, read every 10
      * s. */
     static const double few[] = {0.05, 0.05};
-    same.trace = few;
-    same.trace_count = 2;
+    same.arrivals.trace = few;
+    same.arrivals.trace_count = 2;
     play("docs/whatif/gloo.yaml", same, runs, &b, &e);
     double thinned = (double)b.requests;
     whatif_tally_release(&b);
-    same.trace = NULL;
-    same.rps = 0.05;
+    same.arrivals.trace = NULL;
+    same.arrivals.rps = 0.05;
     same.burst_ppm = 1;
     play("docs/whatif/gloo.yaml", same, runs, &b, &e);
     ck_assert_msg(fabs(thinned - (double)b.requests) < 0.2 * thinned, "%g thinned, %g drawn",
@@ -302,9 +302,9 @@ START_TEST(other_arrivals_and_faults_follow_their_formulas)
     whatif_tally_release(&b);
     /* Onset: no detection before it, and the fault at weight 30 is not seen at 5. */
     same = m;
-    same.errors_before = 0;
-    same.onset_weight = 30;
-    same.errors = 0.5;
+    same.version.errors = 0;
+    same.version.onset_weight = 30;
+    same.version.onset_errors = 0.5;
     play("docs/whatif/gloo.yaml", same, runs, &b, &e);
     ck_assert_uint_eq(b.rolled_back, runs);
     ck_assert(whatif_quantile(b.back, b.ticks_max, 0.0001) >= 12);
@@ -312,17 +312,17 @@ START_TEST(other_arrivals_and_faults_follow_their_formulas)
     whatif_tally_release(&a);
     ck_assert(fabs(model_errors(&same, 30, 0, 0) - 0.5) < 1e-12 &&
               model_errors(&same, 29, 0, 0) == 0);
-    same.warmup_ms = 10000;
-    same.warmup_errors = 0.2;
+    same.version.warmup_ms = 10000;
+    same.version.warmup_errors = 0.2;
     ck_assert(fabs(model_errors(&same, 5, 5000, 0) - 0.1) < 1e-12);
     ck_assert(fabs(model_errors(&same, 5, 0, 40000) - 0.025) < 1e-12); /* 0.1 for a quarter */
-    same.onset_weight = 0;
-    same.warmup_ms = 0;
-    same.ramp_ms = 1000;
+    same.version.onset_weight = 0;
+    same.version.warmup_ms = 0;
+    same.version.onset_ramp_ms = 1000;
     ck_assert(fabs(model_errors(&same, 5, 500, 0) - 0.25) < 1e-12);
-    same.diurnal_amplitude = 0.5;
-    same.trace = NULL;
-    same.rps = 8;
+    same.arrivals.diurnal_amplitude = 0.5;
+    same.arrivals.trace = NULL;
+    same.arrivals.rps = 8;
     for (ms_t hour = 0; hour < 24; hour++)
         ck_assert(fabs(model_rate(&same, hour * 3600000) -
                        8 * (1 + 0.5 * sin((double)hour / 24 * 6.283185307179586))) < 1e-12);

@@ -210,8 +210,8 @@ START_TEST(false_alarms_of_the_members_are_independent)
     struct whatif_case *c;
 
     simulate((struct canary_text[]){strict, strict, strict}, MEMBERS, SIM_EPOCH_MS);
-    model.rps = 60; /* enough for an exact sum */
-    model.errors = model.errors_before = 0.006;
+    model.arrivals.rps = 60; /* enough for an exact sum */
+    model.version.onset_errors = model.version.errors = 0.006;
     ck_assert_int_eq(
         policy_make(&alone, s.specs[0], &(struct policy_options){.kinds = {POLICY_SUCCESS_RATE}}),
         0);

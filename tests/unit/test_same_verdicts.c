@@ -367,7 +367,7 @@ static struct whatif_model model_of(const struct play *p)
 {
     struct whatif_model model = whatif_model_default();
 
-    model.load_rps = p->direct / 60.0;
+    model.arrivals.load_rps = p->direct / 60.0;
     if (p->outage_count > 0) {
         model.outage_from_ms = INT64_C(1000) * (outage_s(p, 0, false) - START_S);
         model.outage_to_ms = INT64_C(1000) * (outage_s(p, 0, true) - START_S);
@@ -382,11 +382,11 @@ static struct ends play_sweep(const struct play *p, const struct spec *spec)
 
     for (int i = 0; i < MINUTES; i++)
         trace[i] = p->per_minute[i] / 60.0;
-    model.rps = 0;
-    model.trace = trace;
-    model.trace_count = MINUTES;
-    model.trace_slot_ms = 60000;
-    model.errors = p->errors / 100.0;
+    model.arrivals.rps = 0;
+    model.arrivals.trace = trace;
+    model.arrivals.trace_count = MINUTES;
+    model.arrivals.trace_slot_ms = 60000;
+    model.version.onset_errors = p->errors / 100.0;
     model.old_errors = p->old_errors / 100.0;
     return play_table(spec, &model);
 }
@@ -406,9 +406,9 @@ static struct ends play_audit(const struct play *p, const struct spec *spec)
     }
     model.history = &history;
     if (p->errors > p->old_errors)
-        model.errors = (p->errors - p->old_errors) / (100.0 - p->old_errors);
+        model.version.onset_errors = (p->errors - p->old_errors) / (100.0 - p->old_errors);
     else
-        model.errors = 0;
+        model.version.onset_errors = 0;
     ends = play_table(spec, &model);
     history_release(&history);
     return ends;

@@ -388,7 +388,7 @@ static void add_failure(struct strbuf *out, const struct tuning *t)
     strbuf_adds(out, "No setting of the grid meets the objective");
     if (tune_say_reason(&reason, t)) {
         strbuf_addf(out, ": %s", strbuf_str(&reason));
-    } else if (t->setup->plan.model.trace) {
+    } else if (t->setup->plan.model.arrivals.trace) {
         strbuf_adds(out, " with the recorded traffic");
     } else if (t->silent) {
         strbuf_adds(out, ": before its promotion only a load test reaches this canary; describe it "

@@ -10,17 +10,17 @@
 
 static void set_in_late(struct whatif_model *m)
 {
-    m->onset_ms = 180000;
+    m->version.onset_after_ms = 180000;
 }
 
 static void set_in_at_weight(struct whatif_model *m)
 {
-    m->onset_weight = 30;
+    m->version.onset_weight = 30;
 }
 
 static void set_in_slowly(struct whatif_model *m)
 {
-    m->ramp_ms = 600000;
+    m->version.onset_ramp_ms = 600000;
 }
 
 static void come_and_go(struct whatif_model *m)
@@ -37,11 +37,11 @@ static void lose_metrics(struct whatif_model *m)
 
 static void test_nothing(struct whatif_model *m)
 {
-    m->load_rps = m->routed_load_rps = 0;
+    m->arrivals.load_rps = m->arrivals.routed_load_rps = 0;
     m->history = NULL;
-    m->trace = NULL;
-    m->trace_count = 0;
-    m->rps = -1; /* no requests at all: hooks say 200 and nothing was tried */
+    m->arrivals.trace = NULL;
+    m->arrivals.trace_count = 0;
+    m->arrivals.rps = -1; /* no requests at all: hooks say 200 and nothing was tried */
 }
 
 const struct fault faults[FAULTS] = {
@@ -86,7 +86,7 @@ int fault_play(const struct whatif_plan *plan, size_t setting, size_t rate, cons
     faulty.model.slowdown *= f->slowdown;
     if (f->change)
         f->change(&faulty.model);
-    if (faulty.model.rps < 0) {
+    if (faulty.model.arrivals.rps < 0) {
         rps = 0;
         faulty.rereads.load_rate = false;
     }

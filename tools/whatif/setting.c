@@ -22,7 +22,7 @@ void setting_plan_rereading(struct whatif_setup *s, const struct args *args)
     *r = (struct whatif_rereading){.files = &s->manifests,
                                    .load_rate = !args_has(args, "load-rps"),
                                    .cookie = !args_has(args, "sticky"),
-                                   .written_load_rps = s->plan.model.load_rps};
+                                   .written_load_rps = s->plan.model.arrivals.load_rps};
     for (size_t i = 0; i < s->grid.axis_count; i++)
         r->metrics = r->metrics || touches_queries(s->grid.axes[i].path);
 }
@@ -67,8 +67,8 @@ bool setting_reread(struct whatif_plan *plan, size_t cell, const struct canary *
         m->load_hooks = load_of(whatif_callee(&edited)).starters;
         return true;
     }
-    m->load_rps -= r->written_load_rps;
-    m->routed_load_rps = 0;
+    m->arrivals.load_rps -= r->written_load_rps;
+    m->arrivals.routed_load_rps = 0;
     m->load_ms = 0;
     return whatif_files_load(&files, &edited);
 }
@@ -114,7 +114,7 @@ static bool review(struct whatif_setup *s, size_t cell, bool on_errors, bool on_
         edited.grid.axis_count = 0;
         is_blind = (!on_errors || whatif_is_blind(&edited, false)) &&
                    (!on_latency || whatif_is_blind(&edited, true));
-        s->sets_load = s->sets_load || edited.plan.model.load_rps > 0;
+        s->sets_load = s->sets_load || edited.plan.model.arrivals.load_rps > 0;
         for (const struct whatif_note *n = edited.plan.notes; n; n = n->next)
             keep_note(s, cell, n);
     }

@@ -1,5 +1,4 @@
-/* Play the cells of a sweep on several threads, and sum up their runs. */
-/* Play the cells of a sweep's grid on several threads, and sum up the rollouts of each. */
+/* Simulate the cells of a sweep's grid on several threads, and sum up the releases of each. */
 #include <errno.h>
 #include <math.h>
 #include <pthread.h>
@@ -28,18 +27,6 @@ static struct whatif_times times_of(const uint64_t *ticks, uint64_t runs, uint32
         whatif_quantile(ticks, max, 0.5) * (double)interval / 1000,
         whatif_quantile(ticks, max, 0.9) * (double)interval / 1000,
     };
-}
-
-/* Requests per second to the service, over the whole of a trace. */
-static double mean_rate(const struct whatif_model *m)
-{
-    double sum = 0;
-
-    for (uint32_t i = 0; i < m->trace_count; i++)
-        sum += m->trace[i];
-    if (m->trace_count == 0)
-        return m->rps;
-    return sum / m->trace_count * (m->rps > 0 ? m->rps : 1);
 }
 
 static double mean_of(uint64_t sum, uint64_t runs, double unit)
@@ -99,12 +86,12 @@ static int conclude(const struct whatif_plan *plan, size_t cell, const struct re
     out->bad = is_bad(plan, r);
     out->wait = window_wait_of(r->specs, r->member_count);
     out->others = r->member_count - 1;
-    out->other_errors = r->member_count > 1 ? r->of_others->errors : 0;
+    out->other_errors = r->member_count > 1 ? r->of_others->version.onset_errors : 0;
     out->interval_s = (double)interval / 1000;
     out->best_s = best_seconds(r);
     extra = out->bad_mean;
-    if (plan->slo < 1 && mean_rate(&r->model) > 0)
-        out->budget = extra / ((1 - plan->slo) * mean_rate(&r->model) * MONTH_S);
+    if (plan->slo < 1 && arrivals_mean(&r->model.arrivals) > 0)
+        out->budget = extra / ((1 - plan->slo) * arrivals_mean(&r->model.arrivals) * MONTH_S);
     if (whatif_metric_flaw(r->metrics, false)) /* the closed form knows no quirks */
         return 0;
     return plan->runs_alone || out->wait.never ? 0 : whatif_sum(r->cases, &out->exact);

@@ -25,7 +25,7 @@ const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget
 
     if (flaw)
         return flaw->brief;
-    if (whatif_is_silent(s) && s->plan.model.routed_load_rps <= 0 &&
+    if (whatif_is_silent(s) && s->plan.model.arrivals.routed_load_rps <= 0 &&
         b->figures.false_rollbacks > budget->false_rollbacks)
         return "add a load test: no request reaches the canary";
     if (b->figures.caught >= budget->catch_share)
