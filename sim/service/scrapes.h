@@ -29,4 +29,11 @@ static inline bool scrapes_may_lack_two(ms_t every_ms, ms_t length_ms)
     return length_ms < 2 * every_ms;
 }
 
+/*
+ * Return how long after their first request the series of some of `pods` new pods have a second
+ * sample, as a median. Each pod is scraped at a moment of its own, so that takes one to two
+ * intervals.
+ */
+ms_t scrapes_second_sample_ms(ms_t every_ms, int32_t pods);
+
 #endif

@@ -237,4 +237,86 @@ test_init_says_how_long_its_canary_takes() {
     [ ! -s differences ] || fail "$(cat differences)"
 }
 
+# ---- scrapes ----
+
+quick_canary() { # METRIC THRESHOLD STEPS: checks every 10s. The metric is `counts`, which is built in, or `rate`.
+    local of='reporter="destination",destination_workload_namespace="{{ namespace }}",destination_workload="{{ target }}"'
+    local metric='name: request-success-rate'
+    [ "$1" = counts ] || metric='name: successes, templateRef: {name: successes}'
+    cat <<END
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: web, namespace: test}
+spec: {provider: istio, targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, targetPort: http},
+  analysis: {interval: 10s, threshold: $2, stepWeights: [$3], metrics: [{$metric, interval: 1m, thresholdRange: {min: 99}}]}}
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: successes, namespace: test}
+spec: {provider: {type: prometheus, address: "http://prometheus.monitoring:9090"},
+  query: '100 * sum(rate(istio_requests_total{$of,response_code!~"5.*"}[1m])) / sum(rate(istio_requests_total{$of}[1m]))'}
+---
+END
+    workload
+}
+rolled_back() { # OPTION...: the percentages of a sweep's rows
+    exits 0 "$coalmine" sweep app.yaml --runs 2000 "$@" -o json
+    jq -c '[.cells[].rollback.p * 100 | round]' "$out"
+}
+has_sums() { jq -c '[.cells[].rollback.exact != null]' "$out"; } # only rows with exact windows have one
+is_within() { jq -e "all($2 <= . and . <= $3)" <<<"$1" >/dev/null || fail "$1 is not within $2 and $3"; } # LIST LOW HIGH
+are_close() { jq -en "[$1, $2] | transpose | all((.[0] - .[1]) | fabs <= 4)" >/dev/null || fail "$1 differs from $2"; } # LIST LIST
+
+# The ranges are the 95% intervals of 60 releases each, with the operator and Prometheus.
+test_a_rate_has_no_value_before_the_second_scrape() {
+    local options=(--rps 400)
+    pods=1 quick_canary rate 2 '10, 20, 30, 40, 50' >app.yaml
+    is_within "$(rolled_back --rps 400 --errors 0)" 52 76
+    equals "$(ask_simulate)" rolled-back
+    equals "$(ask_test)" rolled-back
+    pods=4 quick_canary rate 2 '10, 20, 30, 40, 50' >app.yaml
+    is_within "$(rolled_back --rps 400 --errors 0)" 12 32
+    equals "$(ask_simulate)" 'promoted 100'
+    equals "$(ask_test)" promoted
+    pods=1 quick_canary rate 3 '10, 20, 30, 40, 50' >app.yaml
+    is_within "$(rolled_back --rps 400 --errors 0)" 0 0
+}
+test_counts_need_only_one_scrape() {
+    local options=(--rps 400)
+    pods=1 quick_canary counts 1 '10, 20, 30, 40, 50' >app.yaml
+    is_within "$(rolled_back --rps 400 --errors 0)" 0 0
+    [[ $(ask_simulate) == promoted* ]] || fail "$(cat "$out")"
+    equals "$(ask_test)" promoted
+}
+test_all_rows_of_a_sweep_have_the_same_scrapes() {
+    local metric grid
+    for metric in counts rate; do
+        pods=1 quick_canary "$metric" 2 '20, 50' >app.yaml
+        for grid in analysis.threshold=1,2,3,5 analysis.interval=10s,20s,1m; do
+            are_close "$(rolled_back --set "$grid" --rps 50 --errors 1.5%)" \
+                "$(rolled_back --set "$grid" --rps 50 --errors 1.5% --scrape-interval 15s)"
+        done
+    done
+    sed -i 's/interval: 10s/interval: 1m/' app.yaml
+    exits 0 "$coalmine" sweep app.yaml --set analysis.interval=1m,2m --rps 1000 --errors 2% --runs 50 -o json
+    does_not_say 'a scrape every 15s'
+    equals "$(has_sums)" '[true,true]'
+    exits 0 "$coalmine" sweep app.yaml --set analysis.interval=1m,10s --rps 1000 --errors 2% --runs 50 -o json
+    says 'a scrape every 15s'
+    equals "$(has_sums)" '[false,false]'
+}
+
+# ---- a recorded latency ----
+
+test_a_scenario_takes_a_histogram_with_many_buckets() { # exponential, with a mean of 100ms and so a p99 of 460.5ms
+    awk 'BEGIN { print "le_ms,count"; for (ms = 2; ms <= 1024; ms += 2) printf "%d,%d\n", ms, 1e9 * (1 - exp(-ms / 100)) }' >times.csv
+    cat >s.yaml <<END
+canary: {provider: istio, analysis: {stepWeights: [50], metrics: [{name: request-duration, thresholdRange: {max: 500}}]}}
+model: {requests: 100, versions: {default: {latency: {histogram: times.csv}}}}
+timeline: [{at: 0s, deploy: v2}]
+END
+    exits 0 "$coalmine" simulate s.yaml -o json
+    is_within "$(jq -c '[.. | objects | select(.kind == "check") | .value] | [first + 0]' "$out")" 459 462
+}
+
 run_cases

@@ -32,5 +32,10 @@ struct metric_meaning {
 struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *spec,
                                         const struct metric_spec *m,
                                         const struct document *template);
+/*
+ * Check whether `m` is a built-in metric that reads the new pods' counters, with a series for each
+ * status that has occurred. For other queries, ask query_has_new_series().
+ */
+bool metric_reads_new_series(const struct spec *spec, const struct metric_spec *m);
 
 #endif
