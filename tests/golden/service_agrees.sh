@@ -292,7 +292,7 @@ test_all_rows_of_a_sweep_have_the_same_scrapes() {
     local metric grid
     for metric in counts rate; do
         pods=1 quick_canary "$metric" 2 '20, 50' >app.yaml
-        for grid in analysis.threshold=1,2,3,5 analysis.interval=10s,20s,1m; do
+        for grid in analysis.threshold=1,2,3,5 analysis.interval=10s,15s,20s,1m; do
             are_close "$(rolled_back --set "$grid" --rps 50 --errors 1.5%)" \
                 "$(rolled_back --set "$grid" --rps 50 --errors 1.5% --scrape-interval 15s)"
         done
