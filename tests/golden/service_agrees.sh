@@ -7,6 +7,7 @@
 
 seed_count=30
 rps=20000
+errors=0 # of the new version
 margin=5 # percent; chance moves a value by less than 2% at this traffic
 modes=(router pods in-place)
 measures=(mean 50 90 95 99)
@@ -111,12 +112,12 @@ of_chance() { # FILTER_OF_ROLLBACKS FILTER_OF_SECONDS
     jq -r "if $1 <= 0.05 then \"promoted \\($2 | round)\" elif $1 >= 0.95 then \"rolled-back\" else \"undecided\" end" "$out"
 }
 
-ask_simulate() { # OPTION...
-    exits 0 "$coalmine" simulate app.yaml "${options[@]}" "$@" -o json
+ask_simulate() {
+    exits 0 "$coalmine" simulate app.yaml "${options[@]}" --errors "$errors" -o json
     jq -r ".[0].canaries[0] | $of_release" "$out"
 }
-ask_sweep() { # OPTION...
-    exits 0 "$coalmine" sweep app.yaml "${options[@]}" --errors "${2-0}" --runs 40 --threads 1 -o json
+ask_sweep() {
+    exits 0 "$coalmine" sweep app.yaml "${options[@]}" --errors "$errors" --runs 40 --threads 1 -o json
     of_chance '.cells[0].rollback.p' '.cells[0].durationSeconds.median'
 }
 ask_test() {
@@ -156,7 +157,7 @@ compare() { # WHAT VERDICT COMMAND...: print a line for each command that differ
     # In place, no tick hides the pods' start, and the commands add that time only from a minute on.
     [ "$mode" != in-place ] || slack=60
     for command in "${@:3}"; do
-        answer=$("ask_$command" ${errors:+--errors "$errors"})
+        answer=$("ask_$command")
         read -r verdict seconds <<<"$answer"
         first=${first:-$seconds}
         if [ "$verdict" != "$2" ]; then
@@ -181,7 +182,7 @@ compare_proof() { # Its worst case has up to two intervals for the pods, and fiv
 }
 
 compare_seed() {
-    local value commands=(simulate sweep) errors=''
+    local value commands=(simulate sweep) errors=0
     draw "$seed"
     [ "$source" = option ] || commands+=(dashboard chances)
     # `test` fails no Canary for a mean that nobody has stated.
@@ -217,10 +218,6 @@ ask_init() { # OPTION...: writes app.yaml
     { cat "$out" && echo --- && cat workload.yaml; } >app.yaml
     sed -nE 's/^ *A release +(usually )?takes ([0-9]+)m[ ;].*/\2/p' "$err" | awk '{ print "promoted", 60 * $1 }'
 }
-ask_schedule() { # as ask_sweep, but also for a Canary without metrics
-    exits 0 "$coalmine" sweep app.yaml --rps "$rps" --load-rps "$rps" --errors 0 --runs 40 --threads 1 -o json
-    of_chance '.cells[0].rollback.p' '.cells[0].durationSeconds.median'
-}
 
 test_init_says_how_long_its_canary_takes() {
     local how said options=(--rps "$rps") interval=60
@@ -230,8 +227,8 @@ test_init_says_how_long_its_canary_takes() {
         for how in '' --in-place '--provider istio' '--provider linkerd'; do
             # shellcheck disable=SC2086 # an option and its value
             said=$(ask_init $how)
-            equals "$pods pods, init $how: $said" "$pods pods, init $how: $(ask_schedule)"
-            seed="$pods pods" mode=$how measure='' source='' metric='' errors='' compare init promoted schedule simulate
+            equals "$pods pods, init $how: $said" "$pods pods, init $how: $(ask_sweep)"
+            seed=- mode="$pods pods" measure="init $how" source=- metric=- compare 'its Canary' promoted sweep simulate
         done
     done >differences
     [ ! -s differences ] || fail "$(cat differences)"

@@ -59,7 +59,8 @@ bool release_is_bad(const struct spec *spec, const struct whatif_metrics *metric
     struct policy_options o;
 
     whatif_choose_metrics(spec, metrics, &o);
-    return model->version.onset_errors > whatif_allowed_errors(spec, &o) || is_slow(spec, &o, model) ||
+    return model->version.onset_errors > whatif_allowed_errors(spec, &o) ||
+           is_slow(spec, &o, model) ||
            (model->version.onset_errors > model->old_errors && compares(spec, &o, false));
 }
 

@@ -151,8 +151,9 @@ static void write_cell(struct strbuf *out, const struct whatif_plan *plan,
     whatif_write_set(out, plan->grid, r->cell);
     strbuf_addc(out, ',');
     member(out, "rps",
-           m->arrivals.trace ? trace_mean(m->arrivals.trace, m->arrivals.trace_count, plan->grid->rps[rps])
-                    : plan->grid->rps[rps]);
+           m->arrivals.trace
+               ? trace_mean(m->arrivals.trace, m->arrivals.trace_count, plan->grid->rps[rps])
+               : plan->grid->rps[rps]);
     strbuf_addc(out, ',');
     member(out, "errorRate", plan->grid->errors[error]);
     strbuf_addf(out, ",\"release\":\"%s\",\"runs\":%llu", r->bad ? "bad" : "healthy",

@@ -64,7 +64,8 @@ static double canary_rps(const struct fitting *f, int32_t weight)
 {
     const struct whatif_model *m = &f->setup->plan.model;
 
-    return (f->rps + m->arrivals.routed_load_rps) * spec_share(f->spec, weight) / 100 + m->arrivals.load_rps;
+    return (f->rps + m->arrivals.routed_load_rps) * spec_share(f->spec, weight) / 100 +
+           m->arrivals.load_rps;
 }
 
 /*
