@@ -176,10 +176,10 @@ START_TEST(every_provider_has_its_own_queries)
 }
 END_TEST
 
-/* Leases have a role of their own; nobody touches the other two. */
+/* Leases have a role of their own; nobody touches CRDs. */
 static bool is_in_main_role(const struct resource *r)
 {
-    return r != &RESOURCE_LEASE && r != &RESOURCE_NAMESPACE && r != &RESOURCE_CRD;
+    return r != &RESOURCE_LEASE && r != &RESOURCE_CRD;
 }
 
 START_TEST(the_chart_gives_rights_to_every_kind)
