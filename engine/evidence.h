@@ -25,6 +25,8 @@ bool evidence_is_shared(const struct metric_spec *m, const struct answer *a);
  * only if they are similar.
  */
 bool evidence_compares_shares(const struct metric_spec *m, const struct answer *a);
+/* Is the canary's share of bad requests, from 0 to 1, so much higher that it matters? */
+bool evidence_has_worse_odds(double canary, double primary);
 /* Compare the percentages of bad requests. `a` has both sides' request counts, if known. */
 enum likeness evidence_compare(const struct metric_spec *m, const struct answer *a);
 /* Does the primary's value excuse a canary value that is out of bounds? */

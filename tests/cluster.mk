@@ -35,3 +35,8 @@ node-check mesh-check: %-check:
 .PHONY: calibration
 calibration: $(BUILD)/coalmine | $(BUILD)/.deps-prometheus
 	@BUILD=$(BUILD) tests/calibration/run.py
+
+# Versions that hang, and clients that cancel, behind a real Traefik. It needs wrk and three minutes.
+.PHONY: unanswered-check
+unanswered-check: $(BUILD)/coalmine | $(BUILD)/.deps-prometheus
+	@BUILD=$(BUILD) tests/calibration/unanswered.py || [ $$? -eq 77 ]

@@ -35,6 +35,7 @@ struct why_check {
     const char *was;         /* "97.4%", "between 96.1% and 97.4%"; or why there was no value */
     const char *wanted;      /* "at least 99%"; NULL where no bound was broken */
     const char *primary_was; /* its value at the last failure, if that was out of bounds too */
+    uint32_t unanswered;     /* the last failure counted so many unanswered requests as errors */
     const char *window;      /* "1m", or NULL */
     int64_t measured_from_ms,
         measured_to_ms; /* what the last failure's value covers; 0 = unknown */

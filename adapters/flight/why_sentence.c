@@ -18,6 +18,8 @@ static void say_check(const struct why_check *c, struct strbuf *out)
     if (c->wanted)
         strbuf_addf(out, " where %s is required", c->wanted);
     strbuf_addf(out, ", in %u check%s", c->count, c->count == 1 ? "" : "s");
+    if (c->unanswered > 0)
+        strbuf_addf(out, " (the last one counted %u unanswered requests as errors)", c->unanswered);
     if (c->primary_was)
         strbuf_addf(out, " (the old version failed too, with %s)", c->primary_was);
 }

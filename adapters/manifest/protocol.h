@@ -10,6 +10,8 @@
  * absent or only says HTTP/2, the port's name decides. Either may be NULL.
  */
 bool port_serves_grpc(const char *app_protocol, const char *name);
+/* Does the Canary say gRPC in its appProtocol, or ask for a GRPCRoute? A port's name is a hint. */
+bool canary_declares_grpc(const struct node *canary);
 /* Does the Canary's port serve gRPC, or does the Canary ask for a GRPCRoute? */
 bool canary_serves_grpc(const struct node *canary);
 

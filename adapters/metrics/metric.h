@@ -63,6 +63,18 @@ struct metric_answer {
     bool is_late;           /* ANSWER_NONE: there is an older value, and `text` gives its age */
 };
 
+/*
+ * Read an answer as a number of requests, or return false if it is an error. No value means 0. The
+ * number is rounded, because Prometheus extrapolates increases.
+ */
+static inline bool metric_answer_count(const struct metric_answer *a, uint64_t *ret_count)
+{
+    const bool has_some = a->outcome == ANSWER_VALUE && a->value >= 0.5 && a->value < 1e18;
+
+    *ret_count = has_some ? (uint64_t)(a->value + 0.5) : 0;
+    return a->outcome == ANSWER_VALUE || a->outcome == ANSWER_NONE;
+}
+
 /* For an arena that lives while one query is read. Its trees are far larger than its text. */
 #define QUERY_SCRATCH_BYTES (32U << 20)
 

@@ -7,10 +7,14 @@
 #ifndef COALMINE_SIMKUBE_PROMETHEUS_H
 #define COALMINE_SIMKUBE_PROMETHEUS_H
 
+#include "adapters/metrics/promql/promql_tree.h"
 #include "adapters/http/server.h"
 #include "testbed/simkube/api.h"
 
 /* Is the call a query? Then it is answered. */
 bool prometheus_handle(const struct simkube *k, struct server_call *call);
+
+/* Does this selector ask for requests without an answer? Simulated pods answer every request. */
+bool prometheus_selects_unanswered(const struct promql_tree *series);
 
 #endif

@@ -304,10 +304,10 @@ test_diff_tells_doubt_from_harm() {
 }
 
 test_explain_advises_only_what_check_accepts() {
-    steps "$rate" >c.yaml
+    steps "$rate" 'coalmine.dev/series: linkerd' >c.yaml
     exits 0 "$coalmine" explain c.yaml
     says 'add request-duration'
-    steps "$rate, $(duration 500)" >c.yaml
+    steps "$rate, $(duration 500)" 'coalmine.dev/series: linkerd' >c.yaml
     exits 0 "$coalmine" check --fail-on warning c.yaml
     steps "$rate" 'coalmine.dev/series: http_requests_total' >c.yaml
     exits 0 "$coalmine" explain c.yaml

@@ -47,4 +47,36 @@ test_a_query_is_read_in_the_same_way() {
     sees
 }
 
+declared() { # PROVIDER [MORE_ANALYSIS]; SERVICE, ANNOTATIONS and METRIC change it
+    canary "${SERVICE-appProtocol: grpc}" "${ANNOTATIONS-}" 'name: request-success-rate'
+    sed -i "s/provider: istio/provider: $1/; s|threshold: 3,|& ${2:+$2,}|; s|metrics: \[|&${METRIC:+$METRIC, }|" canary.yaml
+}
+is_held() { exits 0 "$coalmine" check canary.yaml; says 'starts no release [CM313]'; }
+starts() { exits 0 "$coalmine" check canary.yaml; does_not_say 'starts no release'; }
+hook() { echo "webhooks: [{name: calls, type: $1, url: 'http://loadtester.shop/', metadata: {$2}}]"; }
+
+test_a_declared_service_without_another_check_starts_no_release() {
+    for provider in contour traefik; do declared $provider; is_held; done
+    SERVICE='gatewayRefs: [{name: public}]' ANNOTATIONS='coalmine.dev/route-kind: GRPCRoute' declared gatewayapi:v1; is_held
+    ANNOTATIONS='coalmine.dev/series: http_requests_total' declared istio; is_held
+    METRIC='{name: request-duration, thresholdRange: {max: 500}}' declared contour; is_held
+    declared contour "$(hook rollout 'cmd: ghz')"; is_held
+    declared contour "$(hook post-rollout 'type: bash, cmd: grpcurl')"; is_held
+}
+test_any_other_check_lets_releases_start() {
+    for provider in istio linkerd; do declared $provider; starts; done
+    for type in rollout pre-rollout; do declared contour "$(hook $type 'type: bash, cmd: grpcurl')"; starts; says CM313; done
+    METRIC='{name: errors, templateRef: {name: errors}, thresholdRange: {max: 1}}' declared contour; starts; says CM313
+    SERVICE='portName: grpc' declared contour; starts; says CM313
+}
+test_the_simulator_holds_the_release_unless_it_complies() {
+    declared contour
+    echo '{canary: canary.yaml, metrics: {request-success-rate: 100}, timeline: [{at: 0s, deploy: v2}], until: 30m}' >release.yaml
+    exits 0 "$coalmine" simulate release.yaml
+    says 'No release of web.shop starts'
+    exits 0 "$coalmine" simulate release.yaml --comply counted-requests
+    does_not_say 'No release of'
+    says promoted
+}
+
 run_cases

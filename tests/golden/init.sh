@@ -68,7 +68,8 @@ third() { "$coalmine" init "$@" 2>&1 >/dev/null | sed -n 3,4p; }
 "$coalmine" explain "$work/plain.yaml" | grep -q 'no check can see a wrong answer' || fail 'explain does not say that nothing judges the answers'
 ! "$coalmine" explain "$work/gateway.yaml" | grep 'wrong answer' || fail 'a success rate sees wrong answers'
 "$coalmine" explain "$work/istio.yaml" | grep 'hung requests' && fail 'a latency bound sees requests that hang'
-"$coalmine" explain ../../../docs/checks/base.yaml | grep -q 'does not detect hung requests' || fail 'explain does not say that hung requests pass the success rate'
+"$coalmine" explain ../../../docs/checks/base.yaml | grep 'hung requests' && fail "Istio's success rate sees requests that hang"
+"$coalmine" explain - < <(sed 's/provider: istio/provider: contour/' ../../../docs/checks/base.yaml) | grep -q 'does not detect hung requests' || fail 'explain does not say that hung requests pass the success rate'
 cat >"$work/tester.yaml" <<END
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: tests, namespace: ci}, spec: {selector: {matchLabels: {app: tests}},
   template: {metadata: {labels: {app: tests}}, spec: {containers: [{name: a, image: ghcr.io/fluxcd/flagger-loadtester:0.35.0}]}}}}

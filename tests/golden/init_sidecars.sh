@@ -59,7 +59,7 @@ test_the_series_count_every_failure_of_the_built_in_query() {
 istio   http      /healthz  90  90
 istio   grpc      /healthz  90  90
 istio   not-found /healthz  100 100
-istio   cancelled /healthz  90  100
+istio   cancelled /healthz  100 100
 istio   first     /healthz  90  100
 linkerd http      /healthz  90  90
 linkerd grpc      /healthz  90  90
@@ -74,11 +74,17 @@ test_a_quiet_service_with_ten_pods_stops_more_bad_releases() {
     app "$with_istio" && init
     equals "$(named_series)" istio
     says 'p99 under 500ms'
-    says 'a request that its client cancels counts as failed; if that is common, fit the minimum'
+    does_not_say 'cancels'
     does_not_say 'first errors'
     [ "$(caught)" -ge 99 ]
     drop_series
     [ "$(caught)" -le 88 ]
+}
+
+test_only_a_query_that_is_written_out_fails_every_cancelled_request() {
+    app "$with_istio" && init --queries
+    grep -qF 'response_code!~"5..|0"' canary.yaml
+    says 'a request that its client cancels counts as failed; if that is common, fit the minimum'
 }
 
 test_what_it_writes_passes_check_and_test() {

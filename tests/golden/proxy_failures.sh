@@ -93,16 +93,15 @@ test_metric_warns_of_requests_without_an_answer() {
     does_not_say warning
 }
 
-test_the_templates_of_the_guide_count_hangs() {
-    sed "s,http://prometheus.monitoring:9090,http://$address," "$root/docs/guides/gateway-metrics/hangs.yaml" >templates.yaml
-    while read -r ns provider percent; do
-        sed "s/-hangs}/-hangs, namespace: $ns}/" templates.yaml >hangs.yaml
-        canary "$ns" "$provider" "$success, {name: hangs, templateRef: {name: $provider-hangs}, interval: 2m, thresholdRange: {max: 5}}"
-        exits 0 "$coalmine" check --fail-on warning canary.yaml hangs.yaml
-        reads "$percent" hangs.yaml hangs
-        exits 0 metric hangs.yaml request-success-rate
-        does_not_say warning
-    done <<<$'hang traefik 50\ngood traefik 0\nmesh istio 20'
+test_metric_warns_of_an_own_query_that_lets_them_pass() {
+    local all="$traefik{service=\"hang-web-canary-80@kubernetescrd\""
+    local rate="{name: ok, thresholdRange: {min: 99}, query: '100 * sum(rate($all, code!~\"5..\"}[2m])) / sum(rate($all}[2m]))'}"
+    canary hang traefik "$rate"
+    exits 0 metric
+    says 'and they count as successes'
+    canary hang traefik "$rate, {name: hangs, thresholdRange: {max: 5}, query: 'sum(rate($all, code=\"499\"}[2m]))'}"
+    exits 0 metric ok
+    does_not_say warning
 }
 
 # Of 186 requests to `hang`, 88 ended. Of 389 to `retry`, 286 ended and 103 were retried.
@@ -126,7 +125,7 @@ test_check_and_metric_say_what_traefik_hides_of_grpc() {
     done
 }
 
-init() { # NAMESPACE; PORT_NAME changes it
+init() { # NAMESPACE [OPTION]; PORT_NAME changes it
     cat >app.yaml <<END
 {apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: $1}, spec: {replicas: 4, selector: {matchLabels: {app: web}},
   template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: "app:1", ports: [{name: ${PORT_NAME:-http}, containerPort: 8080}],
@@ -137,15 +136,19 @@ init() { # NAMESPACE; PORT_NAME changes it
 {apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: web, namespace: $1},
   spec: {routes: [{kind: Rule, match: "Host(\`a.example.com\`)", services: [{name: web, port: 80}]}]}}
 END
-    "$coalmine" init app.yaml --prometheus "http://$address" >"$out" 2>"$err" || [ $? = 1 ]
+    "$coalmine" init app.yaml --prometheus "http://$address" "${@:2}" >"$out" 2>"$err" || [ $? = 1 ]
 }
 
 test_init_warns_of_hangs_and_of_grpc() {
     init hang
+    does_not_say 'without an answer'
+    init hang --queries
     says 'warning: 50% of the requests have code="499"'
-    init few
+    init few --queries
     grep '^  ! .*: 0.1% of the requests have code="499"' "$err"
     init mesh
+    grep -q 'thresholdRange: {min: 99}' "$out"
+    init mesh --queries
     says 'They may be timeouts or hangs, and they count as failures'
     for name in http grpc; do
         PORT_NAME=$name init grpc-good

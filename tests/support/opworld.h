@@ -43,6 +43,7 @@ struct opworld {
     long samples_late_s;
     double counts[2]
                  [2]; /* [canary, primary][requests, errors]: what a query of increases answers */
+    double unanswered[2];               /* how many of those requests have the status 0 or 499 */
     void (*on_hook)(struct opworld *w); /* what happens while a hook is asked; NULL = nothing */
     int hook_calls;                     /* for on_hook */
     struct strbuf queries;              /* "path?query\n" of each metric query */

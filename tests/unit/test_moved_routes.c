@@ -130,6 +130,7 @@ START_TEST(an_upgrade_during_a_release_keeps_the_grpc_route)
     deploy(1, HTTP(80));
     canary("gatewayapi:v1", AT_WEB, "");
     opworld_annotate(&w, "route-kind", "GRPCRoute");
+    opworld_annotate(&w, "series", "grpc_server_handled_total status=grpc_code codes=grpc");
     run_until("Initialized");
     begin_release();
     status = build_copy(json_get(get(&RESOURCE_CANARY, "podinfo"), "status"));

@@ -61,7 +61,24 @@ START_TEST(only_the_last_good_check_asks_for_a_count)
     opworld_run_for(&w, 600000);
     ck_assert_str_eq(phase(), "Succeeded");
     ck_assert_int_eq(occurrences(&w.queries, "%2A+100\n"), 3);
-    ck_assert_int_eq(occurrences(&w.queries, "%29+%29\n"), 1);
+    ck_assert_int_eq(occurrences(&w.queries, "or+vector%280%29+%29\n"), 3); /* the unanswered */
+    ck_assert_int_eq(occurrences(&w.queries, "%29+%29\n"), 3 + 1);
+    ck_assert_int_eq(occurrences(&w.queries, "destination_workload%3D~%22podinfo-primary%22"), 0);
+}
+END_TEST
+
+START_TEST(unanswered_requests_fail_unless_the_primary_has_them_too)
+{
+    const bool is_shared = _i == 1;
+
+    deploy(100, 1000);
+    w.counts[1][0] = 9000;
+    w.unanswered[0] = 300;
+    w.unanswered[1] = is_shared ? 2700 : 0;
+    opworld_run_for(&w, 600000);
+    ck_assert_str_eq(phase(), is_shared ? "Succeeded" : "Failed");
+    ck_assert(opworld_events_hold(&w, "Counting 300 requests that podinfo.test left unanswered") !=
+              is_shared);
 }
 END_TEST
 
@@ -121,6 +138,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("counts", .setup = setup, .teardown = teardown),
     TEST(only_the_last_good_check_asks_for_a_count),
+    TEST_TIMES(unanswered_requests_fail_unless_the_primary_has_them_too, 2),
     TEST_EACH(one_bad_request_among_good_ones_fails_no_check, errors),
     TEST(the_last_wait_survives_restarts_and_ends_with_a_warning),
     TEST_EACH(a_store_that_refuses_the_counts_is_asked_for_rates, refusals),

@@ -371,6 +371,9 @@ static void print_details(const struct metric_job *j, struct arena *arena,
 {
     const struct asked *q = &r->asked;
 
+    if (q->unanswered > 0)
+        printf("  errors   include %u unanswered requests, which the query alone lets pass\n",
+               q->unanswered);
     for (size_t i = 0; i < r->warnings.count; i++)
         printf("  warning  %s\n", r->warnings.texts[i]);
     if (q->verdict <= ASKED_FAILS && (j->is_named || (q->to_ms > q->from_ms && is_shorter(q))))
@@ -437,6 +440,8 @@ static void print_json(const struct asked *q, const struct warnings *w)
         b->has_min ? cJSON_CreateNumber(b->min) : cJSON_CreateNull(), "max",
         b->has_max ? cJSON_CreateNumber(b->max) : cJSON_CreateNull(), "verdict",
         build_str(asked_verdict_name(q->verdict)), "text", build_str(valued ? "" : q->text), NULL);
+    if (q->unanswered > 0)
+        build_set(line, "unanswered", build_int(q->unanswered));
     if (w->count > 0)
         build_set(line, "warnings", cJSON_CreateStringArray(w->texts, (int)w->count));
     text = json_print(line);

@@ -51,6 +51,7 @@ struct asked {
     struct threshold_range bounds;
     enum asked_verdict verdict;
     double value;
+    uint32_t unanswered;    /* the value counts so many unanswered requests as errors */
     int64_t from_ms, to_ms; /* the window that the value covers */
     uint32_t points;        /* how many values the source gave */
     const char *text;       /* why there is no value */

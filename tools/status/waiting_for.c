@@ -4,6 +4,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/flight/why.h"
+#include "engine/render.h"
 #include "tools/status/outlook.h"
 #include "engine/text.h"
 
@@ -62,6 +63,7 @@ static const struct meaning meanings[EVENT_COUNT] = {
     [EVENT_RB_GROUP] = {HOLDER_GROUP, "%e failed"},
     [EVENT_CRASHED] = {HOLDER_PODS, "a pod of the new version has failed: %e"},
     [EVENT_WINDOW_NONE] = {HOLDER_PERSON, "it fits none of its windows"},
+    [EVENT_NO_GRPC_CHECK] = {HOLDER_PERSON, NO_GRPC_CHECK_TEXT},
     [EVENT_NO_STEPS] = {HOLDER_PERSON, "its analysis has no steps: stepWeight, stepWeights or iterations is needed"},
     [EVENT_HELD_ON_CANARY] = {HOLDER_PODS, "the primary is not ready, and the canary keeps the traffic"},
 };

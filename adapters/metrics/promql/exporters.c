@@ -10,7 +10,7 @@ static const struct exporter exporters[] = {
     {"appmesh", ENVOY_REQUESTS,   ENVOY_DURATION,   ENVOY_STATUS,    1,    true,  {"envoy"}, NULL},
     {"contour", ENVOY_REQUESTS,   ENVOY_DURATION,   ENVOY_STATUS,    1,    true,  {"envoy", "contour"}, NULL},
     {"gloo",    ENVOY_REQUESTS,   ENVOY_DURATION,   ENVOY_STATUS,    1,    true,  {"envoy"}, NULL},
-    {"http",    LIBRARY_REQUESTS, LIBRARY_DURATION, NULL,            1000, false, {NULL}, NULL},
+    {"http",    LIBRARY_REQUESTS, LIBRARY_DURATION, NULL,            1000, true,  {NULL}, NULL},
     {"istio",   ISTIO_REQUESTS,   ISTIO_DURATION,   ISTIO_STATUS,    1,    false, {"istio"}, "0"},
     {"knative", ENVOY_REQUESTS,   ENVOY_DURATION,   ENVOY_STATUS,    1,    true,  {"knative", "revision_"}, NULL},
     {"kuma",    ENVOY_REQUESTS,   ENVOY_DURATION,   ENVOY_STATUS,    1,    true,  {"envoy", "kuma"}, NULL},

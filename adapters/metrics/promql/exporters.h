@@ -36,7 +36,8 @@
 
 /*
  * _DURATION is named without _bucket, _sum or _count. _GOOD is the matcher for requests that
- * succeed, in the built-in queries, whose text must stay. _SERVED is the one that `init` writes.
+ * succeed, in the built-in queries, whose text must stay. _SERVED is that of coalmine.dev/series.
+ * _ANSWERED also leaves out the requests whose client has given up (engine/unanswered.h).
  */
 #define APISIX_REQUESTS "apisix_http_status"
 #define APISIX_DURATION "apisix_http_latency"
@@ -63,8 +64,8 @@
 #define ISTIO_STATUS "response_code"
 #define ISTIO_GOOD EXCEPT(ISTIO_STATUS, HTTP_FAILURES_OF_FLAGGER)
 #define ISTIO_GRPC_GOOD EXCEPT("grpc_response_status", GRPC_FAILURE_NUMBERS)
-/* 0: there was no response. */
-#define ISTIO_SERVED EXCEPT(ISTIO_STATUS, HTTP_FAILURES "|0") ", " ISTIO_GRPC_GOOD
+#define ISTIO_SERVED EXCEPT(ISTIO_STATUS, HTTP_FAILURES) ", " ISTIO_GRPC_GOOD
+#define ISTIO_ANSWERED EXCEPT(ISTIO_STATUS, HTTP_FAILURES "|0") ", " ISTIO_GRPC_GOOD
 
 #define LINKERD_REQUESTS "response_total"
 #define LINKERD_DURATION "response_latency_ms"
@@ -75,7 +76,8 @@
 #define NGINX_REQUESTS "nginx_ingress_controller_requests"
 #define NGINX_DURATION "nginx_ingress_controller_response_duration_seconds"
 #define NGINX_GOOD EXCEPT("status", HTTP_FAILURES_OF_FLAGGER)
-#define NGINX_SERVED EXCEPT("status", HTTP_FAILURES "|499") /* 499: the client has given up */
+#define NGINX_SERVED EXCEPT("status", HTTP_FAILURES)
+#define NGINX_ANSWERED EXCEPT("status", HTTP_FAILURES "|499")
 
 #define OSM_REQUESTS "osm_request_total"
 #define OSM_DURATION "osm_request_duration_ms"
@@ -92,8 +94,7 @@
 #define TRAEFIK_GOOD EXCEPT("code", HTTP_FAILURES)
 /*
  * Traefik looks for a gRPC status in the headers alone. A good call has it in the trailers, and is
- * counted as 2, UNKNOWN. 499 is no failure either, because healthy services have clients that
- * cancel.
+ * counted as 2, UNKNOWN.
  */
 #define TRAEFIK_SERVED EXCEPT("code", HTTP_FAILURES "|" GRPC_CLEAR_FAILURES)
 #define TRAEFIK_GRPC_TEXT                                                                          \

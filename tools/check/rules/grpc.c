@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/words.h"
+#include "adapters/manifest/grpc_checks.h"
 #include "adapters/manifest/protocol.h"
 #include "adapters/metrics/queries/builtin.h"
 #include "adapters/metrics/queries/requests.h"
@@ -22,26 +23,32 @@ bool query_has_only_http_status(struct check *c, const char *text)
 
 static void check_success_rate(struct check *c, const struct canary_view *v, size_t i)
 {
+    const struct spec *spec = &v->said.spec;
+    const struct requests *named = builtin_named_series(spec);
     const char *family = builtin_name(builtin_find(v->provider, BUILTIN_STRICT));
-    const struct requests *named = builtin_named_series(&v->said.spec);
-    const struct node *name = node_get(node_item(v->metrics, i), "name");
-    const char *path = check_text(c, ".spec.analysis.metrics[%zu].name", i);
+    const char *hint = "use a MetricTemplate on the application's own metrics", *what;
+    const bool blocks = spec->lacks_grpc_check && !spec->analysis.metrics[i].observe_only;
+    const bool is_of_application = builtin_reads_application(builtin_of(spec));
 
-    if (named && requests_has_only_http_status(named))
-        check_find(
-            c, CM313, name, path,
-            "name a counter with the gRPC status in coalmine.dev/series, and add codes=grpc" NOT_IN_FLAGGER(
-                "that"),
-            "%.100s counts a failed gRPC call as a success: its HTTP status is 200",
-            named->counter);
-    else if (is_same_text(named ? named->family : family, "traefik"))
-        check_find(c, CM313, name, path, TRAEFIK_GRPC_HINT NOT_IN_FLAGGER("that"),
-                   TRAEFIK_GRPC_TEXT);
-    else if (named ? named->family && exporter_of_family(named->family)->misses_grpc
-                   : exporter_of_family(family)->misses_grpc)
-        check_find(c, CM313, name, path, "use a MetricTemplate on the application's own metrics",
-                   "provider %s counts a failed gRPC call as a success: its HTTP status is 200",
-                   named && !is_same_text(named->family, family) ? named->family : v->provider);
+    /* An application that exports the built-in series may put gRPC's failures into its status. */
+    if (!success_rate_misses_grpc(spec) || (is_of_application && !named && !blocks))
+        return;
+    if (is_of_application) {
+        hint = "name a counter with the gRPC status in coalmine.dev/series, and add "
+               "codes=grpc" NOT_IN_FLAGGER("that");
+        what = check_text(c, "%.100s " HTTP_STATUS_TEXT, named ? named->counter : LIBRARY_REQUESTS);
+    } else if (is_same_text(builtin_name(builtin_of(spec)), "traefik")) {
+        hint = TRAEFIK_GRPC_HINT NOT_IN_FLAGGER("that");
+        what = TRAEFIK_GRPC_TEXT;
+    } else {
+        what =
+            check_text(c, "provider %s " HTTP_STATUS_TEXT,
+                       named && !is_same_text(named->family, family) ? named->family : v->provider);
+    }
+    check_find(c, CM313, node_get(node_item(v->metrics, i), "name"),
+               check_text(c, ".spec.analysis.metrics[%zu].name", i), hint, "%s%s", what,
+               blocks ? "; no other check sees errors, so the default profile starts no release"
+                      : "");
 }
 
 void rules_grpc(struct check *c, const struct canary_view *v, size_t i)

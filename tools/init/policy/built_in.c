@@ -6,6 +6,7 @@
 #include "adapters/metrics/queries/probe_names.h"
 #include "adapters/yaml/node.h"
 #include "sim/service/buckets.h"
+#include "tools/init/series/series_words.h"
 
 #define USUAL_BOUND_MS 500.0
 
@@ -77,5 +78,5 @@ void built_in_name_sidecar(struct app *app)
     if (j->metrics != METRICS_BUILT_IN || sidecar == PROXY_NONE || app->former || refuses_series)
         return;
     j->metrics = METRICS_QUERIES;
-    j->requests = *requests_of_proxy(sidecar);
+    j->requests = series_as_written(app, requests_of_proxy(sidecar));
 }

@@ -133,3 +133,8 @@ const char *series_words(const struct app *app)
     words = series_words_join(arena, words, own);
     return series_words_join(arena, words, cluster_word(arena, j->cluster));
 }
+
+struct requests series_as_written(const struct app *app, const struct requests *r)
+{
+    return app->wishes->queries ? requests_failing_unanswered(r) : *r;
+}

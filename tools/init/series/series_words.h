@@ -24,5 +24,10 @@ const char *series_filter_words(const struct app *app);
  * wants the queries written out, or if the annotation cannot express them.
  */
 const char *series_words(const struct app *app);
+/*
+ * Copy `r` as the Canary will read it. The operator does not compare the unanswered requests of a
+ * query that is written out, so there they stay failures.
+ */
+struct requests series_as_written(const struct app *app, const struct requests *r);
 
 #endif

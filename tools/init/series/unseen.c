@@ -10,6 +10,7 @@
 #include "engine/num.h"
 
 #define GUIDE "docs/guides/metrics.md#what-a-proxy-misses"
+#define UNANSWERED_BY_RULE "failures only if the new version has clearly more than the old one"
 
 /* ---- requests without an answer, and gRPC calls ---- */
 
@@ -43,15 +44,14 @@ struct unseen unseen_in(const char *series, const cJSON *answer)
     return found;
 }
 
-const char *unseen_hangs_text(struct arena *arena, const struct unseen *u, bool count_as_failures)
+const char *unseen_hangs_text(struct arena *arena, const struct unseen *u, const char *what)
 {
     if (u->unanswered <= 0)
         return NULL;
     return arena_printf(arena,
                         "%.3g%% of the requests have %s=\"%s\", so they ended without an answer. "
                         "They may be timeouts or hangs, and they count as %s (" GUIDE ")",
-                        u->unanswered, u->proxy->status, u->proxy->no_answer,
-                        count_as_failures ? "failures" : "successes");
+                        u->unanswered, u->proxy->status, u->proxy->no_answer, what);
 }
 
 /* ---- the query of a metric ---- */
@@ -129,12 +129,30 @@ static const cJSON *ask(const struct probe *p, const char *query)
     return prometheus_ask(&server, a->arena, query, NULL, &unused);
 }
 
+/* Describe the unanswered requests that the metric lets pass, or return NULL. */
+static const char *hangs_text(const struct probe *p, const struct unseen *found)
+{
+    const struct asked *q = p->asked;
+    struct arena *arena = p->asking->arena;
+
+    if (q->metric->unanswered.are_seen) {
+        const bool pass = q->verdict == ASKED_PASSES && q->bounds.has_min &&
+                          q->value - found->unanswered < q->bounds.min;
+
+        return pass ? unseen_hangs_text(arena, found, UNANSWERED_BY_RULE) : NULL;
+    }
+    if (selector_telling(p->query, found->proxy, found->proxy->no_answer) ||
+        has_metric_for_hangs(p->asking, found->proxy))
+        return NULL;
+    return unseen_hangs_text(arena, found, "successes");
+}
+
 static size_t warn_of_statuses(const struct probe *p, const char **ret_texts)
 {
     struct arena *arena = p->asking->arena;
     const struct promql_tree *part = p->meaning.failed ? p->meaning.failed : p->meaning.succeeded;
     const struct exporter *proxy = part ? exporter_of_series(part->name) : NULL;
-    const char *selector;
+    const char *selector, *hangs;
     struct unseen found;
     size_t count = 0;
 
@@ -142,9 +160,9 @@ static size_t warn_of_statuses(const struct probe *p, const char **ret_texts)
         return 0;
     selector = selector_without(arena, part, proxy->status);
     found = unseen_in(part->name, ask(p, unseen_query(arena, part->name, selector, p->window)));
-    if (found.unanswered > 0 && !selector_telling(p->query, proxy, proxy->no_answer) &&
-        !has_metric_for_hangs(p->asking, proxy))
-        ret_texts[count++] = or_no_memory(unseen_hangs_text(arena, &found, false));
+    hangs = hangs_text(p, &found);
+    if (hangs)
+        ret_texts[count++] = hangs;
     if (found.has_grpc)
         ret_texts[count++] = TRAEFIK_GRPC_TEXT "; " TRAEFIK_GRPC_HINT;
     return count;

@@ -24,8 +24,8 @@ const char *unseen_query(struct arena *arena, const char *series, const char *se
                          const char *window);
 /* Read the answer to unseen_query(), which may be NULL. */
 struct unseen unseen_in(const char *series, const cJSON *answer);
-/* Describe the requests without an answer, or return NULL if there are none. */
-const char *unseen_hangs_text(struct arena *arena, const struct unseen *u, bool count_as_failures);
+/* Describe the requests without an answer, which count as `what`. NULL if there are none. */
+const char *unseen_hangs_text(struct arena *arena, const struct unseen *u, const char *what);
 
 enum { UNSEEN_WARNINGS_MAX = 2 };
 /*

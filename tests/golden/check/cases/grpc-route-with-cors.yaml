@@ -1,4 +1,4 @@
-# says: CM316:8 CM621:9 CM623:9
+# says: CM313:8 CM316:8 CM621:9 CM623:9
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata: {name: podinfo, namespace: test, annotations: {coalmine.dev/route-kind: GRPCRoute}}
