@@ -4,6 +4,7 @@
 . "$(dirname "$0")/../support/cases.sh"
 
 rate='{name: request-success-rate, thresholdRange: {min: 99}}'
+with_rate=(--comply counted-requests) # the built-in metrics then use rate(), and an early empty answer fails
 canary() { # ANALYSIS [ANNOTATIONS]
     cat <<END
 apiVersion: flagger.app/v1beta1
@@ -142,11 +143,12 @@ test_a_load_to_the_public_host_misses_unless_it_is_mirrored_or_matched() {
 
 test_a_load_test_begins_with_the_first_check() {
     blue_green "$to_canary" >c.yaml
-    equals "$(sweeps --rps 5 --errors 0 --set analysis.threshold=1,2)" '[1,0]'
-    equals "$(sweeps --rps 5 --errors 0 --set analysis.threshold=1,2 --load-rps 50)" '[1,0]'
+    equals "$(sweeps --rps 5 --errors 0 --set analysis.threshold=1,2)" '[0,0]' # a count waits for its first value
+    equals "$(sweeps "${with_rate[@]}" --rps 5 --errors 0 --set analysis.threshold=1,2)" '[1,0]'
+    equals "$(sweeps "${with_rate[@]}" --rps 5 --errors 0 --set analysis.threshold=1,2 --load-rps 50)" '[1,0]'
     blue_green "$(load 'hey -z 20s -q 10 -c 2 http://shop-canary.prod:8080/')" | sed 's/min: 99}/&, interval: 30s/' >c.yaml
-    exits 1 "$coalmine" test c.yaml # the window begins 10s after the load has ended
-    equals "$(sweeps --rps 5 --errors 0)" '[1]'
+    exits 1 "$coalmine" test c.yaml "${with_rate[@]}" # the window begins 10s after the load has ended
+    equals "$(sweeps "${with_rate[@]}" --rps 5 --errors 0)" '[1]'
 }
 
 test_every_command_reads_the_configuration() {
@@ -160,10 +162,10 @@ test_every_command_reads_the_configuration() {
         says 'healthy service: 30 req/s (.coalmine.yaml)'
         says 'scrape interval 1m (.coalmine.yaml)'
     done
-    equals "$(sweeps --errors 0) $(sweeps --errors 0 --scrape-interval 15s)" '[1] [0]' # a window of 1m holds one scrape
-    exits 0 "$coalmine" audit c.yaml --runs 100 --since 2d
+    equals "$(sweeps --errors 0 "${with_rate[@]}") $(sweeps --errors 0 "${with_rate[@]}" --scrape-interval 15s)" '[1] [0]' # a window of 1m holds one scrape
+    exits 0 "$coalmine" audit c.yaml "${with_rate[@]}" --runs 100 --since 2d
     says '100%, mostly from a window under two scrapes'
-    exits 0 "$coalmine" test c.yaml --rps 7 --scrape-interval 15s
+    exits 0 "$coalmine" test c.yaml "${with_rate[@]}" --rps 7 --scrape-interval 15s
     says '7 req/s (--rps)'
     echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 80, series: []}}' >s.yaml
     exits 0 "$coalmine" simulate c.yaml s.yaml
@@ -175,9 +177,9 @@ test_a_scenario_keeps_its_own_traffic_but_takes_the_scrape_interval() {
     exits 0 "$coalmine" test s.yaml --rps 5
     says '--rps does not apply to a scenario'
     echo 'scrapeInterval: 1m' >.coalmine.yaml
-    exits 0 "$coalmine" simulate s.yaml
+    exits 0 "$coalmine" simulate s.yaml "${with_rate[@]}"
     says '(rolled back)'
-    exits 1 "$coalmine" test s.yaml
+    exits 1 "$coalmine" test s.yaml "${with_rate[@]}"
 }
 
 test_an_option_without_effect_is_named() {
@@ -229,7 +231,7 @@ test_tune_advises_nothing_that_test_fails() {
 test_a_stop_by_a_query_of_both_versions_is_not_known() {
     local all='namespace="prod"'
     steps "{name: errors, thresholdRange: {max: 1}, query: '100 * (sum(rate(requests_total{$all, code=~\"5..\"}[1m])) or vector(0)) / sum(rate(requests_total{$all}[1m]))'}" >c.yaml
-    exits 1 "$coalmine" test c.yaml
+    exits 1 "$coalmine" test c.yaml "${with_rate[@]}"
     says 'not tested'
     exits 0 "$coalmine" simulate c.yaml --errors 50%
     says '? prod/shop: not known: a cluster may promote it'

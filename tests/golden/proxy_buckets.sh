@@ -145,15 +145,16 @@ test_init_bounds_traefik_at_an_edge_and_says_the_cost() {
 }
 
 test_an_assumed_scrape_interval_is_named_where_it_matters() {
-    local assumed='scrape interval 15s (assumed)'
+    local assumed='scrape interval 15s (assumed)' with_rate=(--comply counted-requests)
     accept_missed_errors
     canary istio "$(bounded 500)"
-    exits 0 "$coalmine" test shop.yaml && says "$assumed"
-    exits 0 "$coalmine" simulate shop.yaml && says "$assumed"
-    exits 0 "$coalmine" sweep shop.yaml --runs 20 && does_not_say "$assumed"
-    exits 0 "$coalmine" test shop.yaml --scrape-interval 15s && does_not_say "$assumed"
+    exits 0 "$coalmine" test shop.yaml && does_not_say "$assumed" # counts need only one scrape
+    exits 0 "$coalmine" test shop.yaml "${with_rate[@]}" && says "$assumed"
+    exits 0 "$coalmine" simulate shop.yaml "${with_rate[@]}" && says "$assumed"
+    exits 0 "$coalmine" sweep shop.yaml "${with_rate[@]}" --runs 20 && does_not_say "$assumed"
+    exits 0 "$coalmine" test shop.yaml "${with_rate[@]}" --scrape-interval 15s && does_not_say "$assumed"
     canary istio "$(bounded 500 | sed s/1m/2m/)"
-    exits 0 "$coalmine" test shop.yaml && does_not_say "$assumed"
+    exits 0 "$coalmine" test shop.yaml "${with_rate[@]}" && does_not_say "$assumed"
     canary istio "$(bounded 500)" 'coalmine.dev/series: istio'
     exits 0 "$coalmine" test shop.yaml && does_not_say "$assumed"
 }

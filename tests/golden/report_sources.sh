@@ -60,7 +60,7 @@ test_a_sample_without_a_wrong_verdict_gives_its_size() {
     [[ $answer == *'rolls back 0 of 200 healthy releases (at 0.1% errors), and stops 200 of 200 bad releases (at 5% errors).'* ]]
 }
 test_the_page_has_the_caveat_on_scrapes() {
-    sweep --rps 20 --errors 0.5% --runs 1000 --set analysis.threshold=3 --set provider=contour # exact windows
+    sweep --rps 20 --errors 0.5% --runs 1000 --set analysis.threshold=3 --set provider=contour --comply counted-requests # rate() in exact windows
     [[ $answer == *'With --scrape-interval 15s'* ]]
     page
     says "With --${answer#*With --}"

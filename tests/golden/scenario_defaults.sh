@@ -27,6 +27,11 @@ series() { # SERIES
 istio='{name: istio_requests_total}, {name: istio_request_duration_milliseconds_bucket}'
 scenario() { printf '%s\n' 'canary: c.yaml' "$@" >s.yaml; }
 printed() { grep -F -- "$1" "$out" | rev | cut -d'`' -f2 | rev | grep .; } # WORDS: the last text in backticks of their line
+rate_over() { # WINDOW: a metric that needs two scrapes in its window
+    local of='destination_workload="{{ target }}",destination_workload_namespace="{{ namespace }}"'
+    echo "{name: successes, interval: $1, thresholdRange: {min: 99}, query: '100 * sum(rate(istio_requests_total{$of,response_code!~\"5.*\"}[{{ interval }}]))
+        / sum(rate(istio_requests_total{$of}[{{ interval }}]))'}"
+}
 stop='{name: stop, type: rollback, url: "http://gate.shop/rollback/check"}'
 
 test_a_scenario_that_needs_the_yes_of_a_rollback_webhook_gets_its_line() {
@@ -51,7 +56,7 @@ test_a_golden_trace_with_that_yes_gets_the_line_too() {
 }
 
 test_the_stated_scrape_interval_applies_unless_the_model_has_its_own() {
-    canary
+    canary "$(rate_over 1m)"
     scenario 'model: {requests: 100}' 'expect: {phase: Succeeded}'
     exits 0 "$coalmine" test s.yaml
     exits 1 "$coalmine" test s.yaml --scrape-interval 1m
@@ -63,9 +68,9 @@ test_the_stated_scrape_interval_applies_unless_the_model_has_its_own() {
 }
 
 test_diff_replays_a_scenario_at_the_scrape_interval_of_its_option() {
-    canary '{name: request-success-rate, interval: 2m, thresholdRange: {min: 99}}'
+    canary "$(rate_over 2m)"
     mv c.yaml before.yaml
-    canary
+    canary "$(rate_over 1m)"
     scenario 'model: {requests: 100}' 'expect: {phase: Succeeded}'
     exits 0 "$coalmine" diff before.yaml c.yaml s.yaml --runs 20
     says '1 release replayed: 1 unchanged'

@@ -3,7 +3,8 @@
 #
 # Each row is 50 to 75 releases, with a scrape every 15s unless it says otherwise. Its interval is
 # the 95% interval of the percentage that was rolled back. These are measurements: never edit one to
-# fit the model, and fit no constant of the model to them.
+# fit the model, and fit no constant of the model to them. The operator's built-in metrics used
+# rate() then, as they do with `--comply counted-requests`.
 #
 # For the cases marked (*), the record lacks the threshold, the interval or the pods. They are the
 # values that reproduce the forecasts which were noted before the releases ran.
@@ -14,7 +15,7 @@
 
 # Set `forecast`, and check whether its rounded percentage lies in the interval.
 is_within() { # LOW HIGH RPS ERRORS [OPTION...]
-    exits 0 "$coalmine" sweep web.yaml --runs 10000 --rps "$3" --errors "$4" -o json "${@:5}"
+    exits 0 "$coalmine" sweep web.yaml --runs 10000 --rps "$3" --errors "$4" --comply counted-requests -o json "${@:5}"
     forecast=$(jq '.cells[0].rollback.p * 100 | round' "$out")
     [ "$forecast" -ge "$1" ] && [ "$forecast" -le "$2" ]
 }

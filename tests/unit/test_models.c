@@ -20,7 +20,8 @@ struct fixture {
     struct policy_options options;
 };
 
-static bool outages_fail_checks, empty_windows_fail; /* as in Flagger */
+/* As in Flagger. With rate(), few requests do not make a check wait, so checks are independent. */
+static bool outages_fail_checks, empty_windows_fail, uses_rate;
 
 static void fixture_read(struct fixture *f, const char *path)
 {
@@ -35,6 +36,8 @@ static void fixture_read(struct fixture *f, const char *path)
 
     if (empty_windows_fail)
         options.deviations = deviations_without(options.deviations, DEV_UNKNOWN_CHECKS);
+    if (empty_windows_fail || uses_rate)
+        options.deviations = deviations_without(options.deviations, DEV_COUNTED_REQUESTS);
     f->arena = arena_new(0);
     diags_init(&f->diags, f->arena);
     ck_assert_int_eq(file_read(f->arena, path, 0, &text, &len), 0);
@@ -205,18 +208,20 @@ static struct whatif_model traffic(double rps, double errors)
 /* Where checks are independent the simulation must meet the sum: 4.5 standard errors. */
 START_TEST(simulation_agrees_with_the_exact_sum)
 {
-    static const double rps[] = {0.2, 1, 5, 20}, errors[] = {0.001, 0.005, 0.02, 0.05};
+    static const double rps[] = {0.2, 1, 5, 20, 400}, errors[] = {0.001, 0.005, 0.02, 0.05};
     uint32_t runs = 20000;
 
-    for (int i = 0; i < 16; i++) {
+    for (int i = 0; i < 20; i++) {
         struct whatif_model m = traffic(rps[i / 4], errors[i % 4]);
         struct whatif_tally t;
         struct whatif_exact e;
 
         m.latency = m.latency_counts = _i == 2;
         empty_windows_fail = m.arrivals.rps <= 5; /* checks that wait are not independent */
+        uses_rate = m.arrivals.rps <= 20;
         play(_i == 2 ? "tests/golden/whatif/two-metrics.yaml" : pages[_i], m, runs, &t, &e);
-        double p = (double)t.rolled_back / runs, se = sqrt(e.rollback * (1 - e.rollback) / runs);
+        double p = (double)t.rolled_back / runs,
+               se = sqrt(fmax(e.rollback * (1 - e.rollback), 0) / runs);
         double bad = (double)t.bad / 1000 / runs;
         ck_assert(e.known && e.flaw == EXACT_TRUE);
         ck_assert_msg(fabs(p - e.rollback) < 4.5 * se + 2.0 / runs, "%g rps, %g: %g, exact %g",
@@ -493,6 +498,7 @@ START_TEST(bucketed_quantiles_agree_with_counting_at_a_boundary)
 
     m.latency = true;
     m.version.latency = latency_log_normal(100, 480);
+    uses_rate = true;
     play("tests/golden/whatif/two-metrics.yaml", m, runs, &bucketed, &e);
     m.latency_counts = true;
     play("tests/golden/whatif/two-metrics.yaml", m, runs, &counted, &e);
