@@ -13,12 +13,6 @@
 /* Samples may have stopped for good, so they add at most two minutes. Ticks are not punctual. */
 #define LATE_SAMPLES_MAX_MS (2 * MINUTE_MS + SECOND_MS)
 
-/* How much of a step the store must have seen. This leaves room for a tick that comes early. */
-static ms_t needed_part_ms(const struct spec *spec)
-{
-    return least(spec->analysis.interval_ms, MINUTE_MS) * 3 / 4;
-}
-
 /* The wall time at which the step began that this answer must cover; 0 = any step will do. */
 static int64_t needed_step_ms(struct op_tick *t, const struct answer *answer)
 {
@@ -51,13 +45,14 @@ void late_store_await(struct op_tick *t, const struct measure *m, const char *qu
 {
     const struct clock *clock = t->op->o.clock;
     struct store_delay delay;
-    ms_t step_ms, age_ms, harmless_ms, delay_ms;
+    ms_t step_ms, age_ms, harmless_ms, delay_ms, limit_ms;
+    bool awaits_samples;
 
     if (!deviates(&t->op->o, NEWEST_WINDOW) || !measure_decides(t, m->spec, m->ask))
         return;
     step_ms = needed_step_ms(t, answer);
     age_ms = clock->wall_ms(clock->self) - step_ms;
-    harmless_ms = age_ms - needed_part_ms(t->spec);
+    harmless_ms = age_ms - store_needed_part_ms(t->spec);
     /* A step in the future was timed by another clock, and would make the wait endless. */
     if (step_ms == 0 || age_ms < 0 || harmless_ms >= STORE_DELAY_MAX_MS)
         return;
@@ -68,13 +63,16 @@ void late_store_await(struct op_tick *t, const struct measure *m, const char *qu
         answer->measured_from_ms -= delay.ms;
         answer->measured_to_ms -= delay.ms;
     }
-    if (delay.ms <= most(harmless_ms, 0) && may_await_samples(delay, answer, age_ms))
+    awaits_samples = delay.ms <= most(harmless_ms, 0) && may_await_samples(delay, answer, age_ms);
+    if (awaits_samples)
         delay.ms = store_overdue_ms(m->provider, &t->web, clock, query, t->arena);
     delay_ms = delay.is_unanswered ? STORE_DELAY_USUAL_MS : delay.ms;
     if (delay_ms == 0 || delay_ms <= harmless_ms)
         return;
     answer->is_pending = true;
     explain_wait(t, delay, answer);
+    limit_ms = awaits_samples ? LATE_SAMPLES_MAX_MS : delay_ms + store_needed_part_ms(t->spec);
+    t->keep->late_until_ms = most(t->keep->late_until_ms, step_ms + limit_ms);
 }
 
 ms_t late_store_known_delay_ms(const struct op_tick *t)
