@@ -7,6 +7,7 @@
 #define COALMINE_SIM_PROVE_CLAIMS_H
 
 #include "engine/text.h"
+#include "sim/prove/clocked.h"
 #include "sim/prove/paths.h"
 
 struct claiming {
@@ -15,6 +16,7 @@ struct claiming {
     const struct proof *proof;  /* has the claims that were made before this one */
     struct claim *claim;        /* starts as CLAIM_HOLDS */
     struct prove_lateness late; /* a claim about time adds these waits, if the budget has room */
+    struct clocked_wait clocked; /* it adds these too, but they use up no budget */
     ms_t load_wait_ms;          /* a claim about time adds this wait for a load test */
     struct text text;           /* the claim's sentence; empty = the claim does not apply */
     int64_t most;               /* what the budget allows; PROVE_ENDLESS = anything */

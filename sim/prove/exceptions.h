@@ -31,7 +31,8 @@
     X(REPLICAS,     "replicas",     0,                                      "scaling or lost old pods") \
     X(GUARD,        "guard",        0,                                      "a deploy that no admission policy blocks") \
     X(EVENT_HOOKS,  "event-hooks",  0,                                      "the time of event webhooks") \
-    X(LATE_STORE,   "late-store",   0,                                      "a metric store that is behind")
+    X(LATE_STORE,   "late-store",   0,                                      "a metric store that is behind") \
+    X(DENIED,       "denied",       0,                                      "a request that the operator denies")
 /* clang-format on */
 
 enum claim_exception {

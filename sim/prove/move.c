@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "engine/calendar.h"
+#include "engine/counted.h"
 #include "engine/facts.h"
 #include "engine/pace.h"
 #include "sim/prove/annotations.h"
@@ -420,6 +421,8 @@ static void answer_metric(struct move *m, const struct prove_reply *reply, struc
         out->value = reply->value;
         verdict_feed(metric, wanted_by(kind), out);
         out->primary_is_quiet = m->ask.flag && kind == REPLY_TOO_FEW;
+        if (kind == REPLY_NO_VALUE && judge_counts(&metric->judge))
+            out->primary_requests = UINT32_MAX; /* so an A/B test does not wait for its testers */
         if (metric->observe_only)
             return;
         m->measured = true;
@@ -669,7 +672,11 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
     m->facts = facts_before(before, spec);
     m->mishaps = move_is_mishap(before, cause);
     r->now_ms = 0; /* the prover's time may go back, which the engine's never does */
-    r->release.gathering.since_ms = 0; /* so only its count says how long a check has waited */
+    /*
+     * So only its count says how long a check has gathered. The rules of engine/counted.h do not
+     * apply to a check of age 0, and clocked.h adds their waits.
+     */
+    r->release.gathering.since_ms = counted_is_used(spec) ? now_ms : 0;
     /* The key has no copy of the status, but a tick that cannot load it still knows its phase. */
     r->stored.phase = r->status.phase = before->world.stored.phase;
     if (cause == BY_LOST_PODS)

@@ -79,15 +79,19 @@ static void make_claim(struct proof *p, struct graph *g, const struct claim_make
     g->left_out = 0;
     maker->make(&c);
     c.claim->exceptions |= exceptions_of(g->spec, g->left_out);
-    if (maker->unit == UNIT_MS && g->spec->analysis.metric_count > 0)
+    if (maker->unit == UNIT_MS && g->spec->analysis.metric_count > 0 && !c.clocked.for_store &&
+        !g->options->late.has_no_store)
         c.claim->exceptions |= EXCEPT(LATE_STORE);
+    if (maker->unit == UNIT_MS &&
+        !deviations_decide_alike(g->spec->deviations, PROFILE_FLAGGER_1_44))
+        c.claim->exceptions |= EXCEPT(DENIED);
     if (c.claim->verdict == CLAIM_BROKEN)
         c.claim->exceptions = 0;
-    c.claim->over_budget = c.claim->budgeted && c.claim->value > c.most;
+    c.claim->over_budget = c.claim->budgeted && c.claim->value - c.claim->clocked_ms > c.most;
     p->claim_count += c.text.len > 0;
     if (is_figure) {
         p->figures.has[maker->figure] = c.text.len > 0;
-        p->figures.most[maker->figure] = c.claim->value;
+        p->figures.most[maker->figure] = c.claim->value - c.claim->clocked_ms;
     }
 }
 

@@ -235,6 +235,7 @@ int main(int argc, char **argv)
         return 4;
     options = PROVE_DEFAULTS;
     options.turns = true;
+    options.late.has_no_store = true; /* the store of a life is never behind */
     attacked_canaries = build_object(NULL);
     lives_by_provider = build_object(NULL);
     lives_each = strtoul(argv[1], NULL, 10);

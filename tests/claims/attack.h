@@ -59,6 +59,7 @@ enum fault {
     FAULT_WORSE,    /* within its bounds, but worse than the primary */
     FAULT_RECALLED, /* a rollback webhook says yes, from fault_ms on */
     FAULT_GATE,     /* one gate never opens */
+    FAULT_QUIET,    /* healthy, but the last check waits for its requests, from fault_ms on */
     FAULT_COUNT
 };
 

@@ -316,7 +316,7 @@ static void deployed(struct judge *j, const char *version)
                          first_tick_ms - j->release.step_ms < j->spec->quick_revert_ms / 2};
     if (first) {
         judge_start(j, ATTACK_ENDS, first_tick_ms, judge_value(j, ATTACK_ENDS));
-        if (p->fault == FAULT_NONE)
+        if (p->fault == FAULT_NONE || p->fault == FAULT_QUIET)
             judge_start(j, ATTACK_DONE, first_tick_ms, judge_value(j, ATTACK_DONE));
     } else if (j->under_way || j->timers[ATTACK_ENDS].since_ms != NOT_YET) {
         j->happened |= EXCEPT(PUSH);

@@ -3,6 +3,7 @@
 
 #include "adapters/metrics/queries/builtin.h"
 #include "adapters/yaml/yaml_out.h"
+#include "engine/counted.h"
 #include "engine/hook_time.h"
 #include "engine/judge.h"
 #include "engine/pace.h"
@@ -111,11 +112,15 @@ static void add_metrics(const struct writing *w, enum fault fault, struct strbuf
         if (!value_of(w->spec, m, WANTED_BAD, &bad))
             bad = good;
         has_rate = has_rate || metric_is_success_rate(m);
+        if (fault == FAULT_STARVES && judge_counts(&m->judge)) { /* neither side has a request */
+            strbuf_addf(out, "%s: {versions: {p2: 100, p3: 0, default: none}}, ", m->name);
+            continue;
+        }
         strbuf_addf(out, "%s: {versions: {p2: 100, p3: 0, v3: %.3f, default: %.3f, v2: ", m->name,
                     w->plot->v3_is_bad ? bad : good, good);
         if (fault == FAULT_UNREAD)
             strbuf_adds(out, "{error: down}");
-        else if (fault == FAULT_STARVES)
+        else if (fault == FAULT_STARVES || fault == FAULT_QUIET)
             strbuf_addf(out, "{value: %.3f, requests: 1}", good);
         else if (fault == FAULT_WORSE && compares_samples(m))
             strbuf_addf(out, "%.3f", worse_than(w->spec, m, good, bad));
@@ -125,7 +130,8 @@ static void add_metrics(const struct writing *w, enum fault fault, struct strbuf
     }
     if (!has_rate) /* the partner's metric; it also has the counts of all judges */
         strbuf_addf(out, "request-success-rate: {versions: {p3: 0, default: 100, v2: %s}}",
-                    fault == FAULT_STARVES ? "{value: 100, requests: 1}" : "100");
+                    fault == FAULT_STARVES || fault == FAULT_QUIET ? "{value: 100, requests: 1}"
+                                                                   : "100");
     strbuf_addc(out, '}');
 }
 
@@ -195,6 +201,10 @@ static bool can_have(const struct writing *w, enum fault fault)
         return has_metric_that_fails(w->spec) || first_hook(w->spec, HOOK_ROLLOUT);
     if (fault == FAULT_UNREAD)
         return spec_deciding_metrics(w->spec) > 0;
+    if (fault == FAULT_QUIET)
+        return counted_is_used(w->spec);
+    if (fault == FAULT_STARVES && counted_is_used(w->spec))
+        return !w->spec->skip_analysis;
     if (fault == FAULT_STARVES || fault == FAULT_BLINKS)
         return can_starve && !(w->spec->in_place && w->spec->skip_analysis);
     if (fault == FAULT_WORSE || fault == FAULT_RECALLED)

@@ -126,13 +126,13 @@ test_prove_counts_the_check_that_starts_the_load() {
     exits 0 "$coalmine" simulate c.yaml
     says 'Succeeded at 10m'
     exits 0 "$coalmine" prove c.yaml --no-stories --mishaps 0
-    says '✓ duration of a healthy release *      at most 10m'
+    says '10m without waiting for requests'
     sed -i 's/threshold: 3/threshold: 1/' c.yaml
-    exits 4 "$coalmine" prove c.yaml --no-stories --mishaps 0 --done-within 1h
-    says 'its first check comes before the load test'
+    exits 0 "$coalmine" prove c.yaml --no-stories --mishaps 0 --done-within 10m # a built-in metric waits for its first value
     sed -i 's/metrics: .*/metrics: [/; s/name: request-duration/name: own, templateRef: {name: own}/' c.yaml
     template own "$(share 'code=~"5.."')" >t.yaml
     exits 4 "$coalmine" prove c.yaml t.yaml --no-stories --mishaps 0 --done-within 9m
+    says 'its first check comes before the load test'
     template own 'max(container_memory_working_set_bytes{container="{{ target }}"}) / 1e6' >t.yaml
     exits 0 "$coalmine" prove c.yaml t.yaml --no-stories --mishaps 0 --done-within 9m
 }

@@ -130,8 +130,61 @@ START_TEST(claims_have_the_numbers_of_the_policy)
 {
     const struct claim *c = claim_of(numbers[_i].canary, numbers[_i].id);
 
-    ck_assert_msg(c->verdict == numbers[_i].verdict && c->value == numbers[_i].value, "%s",
-                  c->text);
+    ck_assert_msg(c->verdict == numbers[_i].verdict &&
+                      c->value - c->clocked_ms == numbers[_i].value,
+                  "%s", c->text);
+}
+END_TEST
+
+/* The last of three checks waits until 15m. A late store holds the first and the last for 5m. */
+/* clang-format off */
+static const struct {
+    const char *canary, *id;
+    bool has_no_store;
+    ms_t wait_ms;
+} clocked[] = {
+    {USUAL, "done-within", true, MINUTES(15 - 3)},
+    {USUAL, "done-within", false, MINUTES(15 - 3 + 5)},
+    {USUAL, "ends", true, MINUTES(15 - 3 + 2 * 14)}, /* after each of two failed checks */
+    {USUAL, "gone-within", false, 0},
+    {USUAL, "unread", false, 0},
+    {TIMED("pre-rollout", "timeout: 10m"), "done-within", true, MINUTES(15 - 3 + 2)}, /* off the beat */
+    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "done-within", false, MINUTES(5 + 5)},
+    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "judged-or-ended", false, MINUTES(5)},
+    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "done-within", true, 0},
+    {FLAGGER USUAL, "done-within", false, 0},
+};
+/* clang-format on */
+
+START_TEST(times_include_the_waits_that_the_clock_ends)
+{
+    const struct claim *c;
+
+    options.late.has_no_store = clocked[_i].has_no_store;
+    c = claim_of(clocked[_i].canary, clocked[_i].id);
+    ck_assert_msg(c->verdict == CLAIM_HOLDS && c->clocked_ms == clocked[_i].wait_ms, "%s", c->text);
+}
+END_TEST
+
+START_TEST(each_tick_of_the_deadline_may_wait_for_a_first_value)
+{
+    const struct claim *c;
+
+    options.mishaps = (uint32_t)_i;
+    c = claim_of(USUAL, "judged-or-ended");
+    ck_assert_int_eq(c->value, MINUTES(14 + 2 * spec_unjudged_checks(policy.canary.spec) + 1));
+}
+END_TEST
+
+START_TEST(a_budget_limits_the_time_without_those_waits)
+{
+    const struct claim *c;
+
+    options.budget.has[FIGURE_HEALTHY] = true;
+    options.budget.most[FIGURE_HEALTHY] = MINUTES(6);
+    c = claim_of(USUAL, "done-within");
+    ck_assert(c->verdict == CLAIM_HOLDS && !c->over_budget);
+    ck_assert_int_eq(c->value, MINUTES(6 + 17));
 }
 END_TEST
 
@@ -168,7 +221,7 @@ START_TEST(a_wait_of_a_day_needs_few_states)
     options.states_max = 2000;
     c = claim_of(GATHERING("24h", ""), "judged-or-ended");
     ck_assert_int_eq(c->verdict, CLAIM_HOLDS);
-    ck_assert_int_eq(c->value, MINUTES(24 * 60));
+    ck_assert_int_eq(c->value - c->clocked_ms, MINUTES(24 * 60));
 }
 END_TEST
 
@@ -187,7 +240,7 @@ START_TEST(a_skipped_check_in_place_counts_once)
     c = claim_of(canary, "judged-or-ended");
     ck_assert_msg(c->verdict == CLAIM_HOLDS, "%s", c->text);
     /* The wait, the deadline, the rollback's tick, and two ticks before checks begin. */
-    ck_assert_int_eq(c->value, MINUTES(25 + 6 + 1 + 2));
+    ck_assert_int_eq(c->value - c->clocked_ms, MINUTES(25 + 6 + 1 + 2));
 }
 END_TEST
 
@@ -252,7 +305,8 @@ START_TEST(a_claim_names_what_it_leaves_out)
     ck_assert_uint_eq(proof_claim(&proof, "max-weight")->exceptions, overruled | EXCEPT(PUSH));
     ck_assert_uint_eq(proof_claim(&proof, "gone-within")->exceptions,
                       overruled | EXCEPT(PUSH) | EXCEPT(COMMAND) | EXCEPT(CALLS) | EXCEPT(PODS) |
-                          EXCEPT(METRICS) | EXCEPT(FEW_REQUESTS) | EXCEPT(LATE_STORE));
+                          EXCEPT(METRICS) | EXCEPT(FEW_REQUESTS) | EXCEPT(LATE_STORE) |
+                          EXCEPT(DENIED));
 }
 END_TEST
 
@@ -264,7 +318,7 @@ START_TEST(users_stay_unjudged_for_the_deadline_and_one_tick)
         "progressDeadlineSeconds: 300, targetRef: {apiVersion: v1, kind: Service, name: app}");
 
     options.mishaps = 1;
-    ck_assert_int_eq(claim_of(canary, "judged-or-ended")->value, MINUTES(6));
+    ck_assert_int_eq(claim_of(canary, "judged-or-ended")->value, MINUTES(6 + 14));
 }
 END_TEST
 
@@ -507,6 +561,9 @@ END_TEST
 static const struct test tests[] = {
     GROUP("claims", .setup = setup, .teardown = teardown),
     TEST_EACH(claims_have_the_numbers_of_the_policy, numbers),
+    TEST_EACH(times_include_the_waits_that_the_clock_ends, clocked),
+    TEST_TIMES(each_tick_of_the_deadline_may_wait_for_a_first_value, 2),
+    TEST(a_budget_limits_the_time_without_those_waits),
     TEST_EACH(skipping_the_middle_of_a_wait_changes_no_claim, long_waits),
     TEST(a_wait_of_a_day_needs_few_states),
     TEST(a_skipped_check_in_place_counts_once),

@@ -1,6 +1,7 @@
 /* What the prover abstracts away changes nothing: it is held against the simulator, and itself. */
 #include <string.h>
 
+#include "engine/counted.h"
 #include "engine/facts.h"
 #include "sim/prove/fork.h"
 #include "sim/prove/graph.h"
@@ -81,6 +82,7 @@ struct following {
     const struct graph *graph;
     const char *life;
     bool has_mishap, tried_again; /* both together are two mishaps */
+    bool lacks_traffic;           /* which the prover does not model */
     struct prove_world last;      /* after the tick before */
     struct word_set nodes;        /* that were met */
 };
@@ -112,7 +114,11 @@ static void find_state(void *ctx, const struct rollout *r, const struct world *w
     struct prove_state s;
     uint64_t node;
 
-    if (f->has_mishap && f->tried_again)
+    /* An A/B test that still lacks testers after the clock's limit is a lack of traffic. */
+    f->lacks_traffic |= counted_is_used(w->spec) && r->release.waiting.what == FOR_REQUESTS &&
+                        r->release.gathering.wait == COUNTED_NO_WAIT &&
+                        spec_strategy(w->spec) == STRATEGY_AB;
+    if ((f->has_mishap && f->tried_again) || f->lacks_traffic)
         return;
     f->tried_again = r->release.memory.unmeasured && !phase_is_at_rest(w->stored.phase);
     memset(&s, 0, sizeof s);
@@ -134,6 +140,9 @@ static void find_state(void *ctx, const struct rollout *r, const struct world *w
                       f->last.primary_configs != s.world.primary_configs);
     s.world.copied_configs = has_copied_configs(&f->last, &s.world);
     f->last = s.world;
+    /* The search leaves out a wait that the clock ends. The next check must lead back into it. */
+    if (r->release.gathering.wait != COUNTED_NO_WAIT || r->release.waiting.what == FOR_LATE_DATA)
+        return;
     node = graph_find(f->graph, &s);
     if (node == SET_NONE)
         ck_abort_msg("after %d s this life is in a state that was not explored:\n%s",
@@ -162,7 +171,7 @@ START_TEST(no_life_of_the_simulator_leaves_the_explored_states)
         policy_draw((uint64_t)_i, &text);
         draw_life(&rng, p.canary.spec, &text);
         f.has_mishap = seed % 4 > 0;
-        f.tried_again = false;
+        f.tried_again = f.lacks_traffic = false;
         f.last = (struct prove_world){0};
         if (f.has_mishap)
             draw_mishap(&rng, &text);

@@ -267,6 +267,7 @@ static void add_allowance(struct strbuf *out, const struct proof_report *r)
 static void add_assumptions(struct strbuf *out, const struct proof_report *r)
 {
     const struct proof *proof = &r->proof;
+    const struct claim *gone = proof_claim(proof, "gone-within");
     const uint32_t unusual = EXCEPT(QUICK_REVERT) | EXCEPT(GATE) | EXCEPT(RETRY_AFTER) |
                              EXCEPT(REPLICAS) | EXCEPT(EVENT_HOOKS);
     uint32_t all = 0;
@@ -283,8 +284,9 @@ static void add_assumptions(struct strbuf *out, const struct proof_report *r)
         strbuf_addf(out, "%u fault%s at a time, such as a crash.\n", r->mishaps,
                     r->mishaps > 1 ? "s" : "");
     strbuf_adds(out, "  Times assume ready pods and no failed API call.\n");
-    if (all & EXCEPT(LATE_STORE))
-        strbuf_adds(out, "  They leave out a metric store's delay, such as VictoriaMetrics' 30s.\n");
+    if (gone && (gone->exceptions & EXCEPT(LATE_STORE)))
+        strbuf_adds(out, "  A metric store's delay, such as VictoriaMetrics' 30s, comes before the "
+                         "first failed check.\n");
     add_allowance(out, r);
     strbuf_adds(out, "  Not covered, unless a line names it: manual commands, a second deploy");
     strbuf_adds(out, all & unusual ? ", " : "");
@@ -453,6 +455,8 @@ static cJSON *claim_json(const struct claim *c, const char *story)
         build_set(json, "endless", build_bool(true));
     else if (c->unit != UNIT_NONE)
         build_set(json, units[c->unit], build_int(c->value));
+    if (c->clocked_ms > 0)
+        build_set(json, "waitMs", build_int(c->clocked_ms));
     if (c->why_no_story)
         build_set(json, "whyNoStory", build_str(c->why_no_story));
     build_set(json, "exceptions", claim_exception_ids(c));

@@ -6,8 +6,10 @@
 #include "adapters/manifest/containers.h"
 #include "adapters/metrics/providers/evidence.h"
 #include "adapters/metrics/providers/settling.h"
+#include "adapters/metrics/providers/types.h"
 #include "engine/duration.h"
 #include "engine/least.h"
+#include "engine/store_wait.h"
 
 #define DEADLINE_DEFAULT_S 600 /* of a Deployment's progressDeadlineSeconds */
 #define COUNTS_MAX 200         /* numbers of pods that are tried, beside the largest */
@@ -123,4 +125,39 @@ ms_t late_data_ms(const struct manifests *files, const struct document *canary,
             extra_ms = most(extra_ms, settling_ms(m, template, files->arena, an->interval_ms));
     }
     return extra_ms;
+}
+
+bool late_store_is_possible(const struct manifests *files, const struct document *canary,
+                            const struct spec *spec)
+{
+    struct manifests near = *files;
+
+    near.from = canary;
+    for (uint32_t i = 0; store_may_delay(spec) && i < spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+        const struct document *template =
+            m->template_name
+                ? manifests_find(&near, "MetricTemplate", m->template_namespace, m->template_name)
+                : NULL;
+        const char *type =
+            template ? node_text(node_at(template->root, "spec", "provider", "type", NULL)) : NULL;
+
+        if (!m->observe_only && (!template || metric_type_is_promql(type)))
+            return true;
+    }
+    return false;
+}
+
+void late_store_write(struct strbuf *out, const struct manifests *files,
+                      const struct document *canary, const struct spec *spec)
+{
+    const ms_t usual_ms = 2 * store_wait_ms(spec, STORE_DELAY_USUAL_MS);
+    const ms_t longest_ms = 2 * store_wait_ms(spec, STORE_DELAY_MAX_MS);
+
+    if (longest_ms == 0 || !late_store_is_possible(files, canary, spec))
+        return;
+    strbuf_addf(out, "A metric store that is behind adds up to %s", duration_text(longest_ms).text);
+    if (usual_ms > 0)
+        strbuf_addf(out, "; VictoriaMetrics' 30s add up to %s", duration_text(usual_ms).text);
+    strbuf_adds(out, ".\n");
 }

@@ -34,5 +34,12 @@ void late_pods_write(struct strbuf *out, struct late_pods pods, const struct spe
 /* Compute how much longer a healthy release takes because its checks wait for late data. */
 ms_t late_data_ms(const struct manifests *files, const struct document *canary,
                   const struct spec *spec);
+/* Can a check wait for a store with Prometheus' API? A template that the files lack may name one.
+ */
+bool late_store_is_possible(const struct manifests *files, const struct document *canary,
+                            const struct spec *spec);
+/* Append one line that says how much such a store can add to a release, if it can. */
+void late_store_write(struct strbuf *out, const struct manifests *files,
+                      const struct document *canary, const struct spec *spec);
 
 #endif
