@@ -29,5 +29,7 @@ void explain_json(struct strbuf *out, const struct spec *spec, const struct fore
 /* When a release may start, for a spec with windows: as lines, and as a member with its comma. */
 void explain_window(struct strbuf *out, const struct spec *spec);
 void explain_window_json(struct strbuf *out, const struct spec *spec);
+/* Append the lines on how long the built-in metrics can wait for requests, if they can. */
+void explain_request_waits(struct strbuf *out, const struct spec *spec);
 
 #endif
