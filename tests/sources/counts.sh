@@ -43,6 +43,7 @@ samples() {
     for provider in "${gateways[@]}"; do
         samples "$provider" lost 200 5000 5095 && samples "$provider" lost 500 900 905
     done
+    samples istio few 200 1000 1020 1039 && samples istio few 500 1 1
     for edge in 100:0 500:50 +Inf:50; do
         echo "istio_request_duration_milliseconds_bucket{reporter=\"destination\",destination_workload_namespace=\"istioslow\",destination_workload=\"web\",le=\"${edge%:*}\"} ${edge#*:} $((now - 15))"
     done
@@ -92,6 +93,28 @@ test_without_a_past_a_gateway_counts_from_its_first_sample() { all_give lost 95 
 
 test_one_scrape_gives_a_latency() {
     equals "$(value istio slow duration)" 496
+}
+
+test_metric_says_that_one_bad_request_fails_no_check() {
+    local more=(--canary canary.yaml --prometheus "http://$address" --at "$(date -u -d "@$now" +%FT%TZ)")
+    equals "$(value istio few)" 97.5
+    exits 1 "$coalmine" metric "${more[@]}"
+    says 'warning  one of 40 requests has failed, and that alone fails no check'
+    value istio first
+    exits 1 "$coalmine" metric "${more[@]}"
+    does_not_say 'fails no check'
+}
+
+test_metric_says_that_a_store_refuses_the_counts() {
+    local port store
+    port=$("$root/tests/cluster/free_port")
+    "$root/tests/support/refusing_store.py" "$port" "$address" 422 last_over_time &
+    store=$!
+    curl -fs --retry 60 --retry-delay 1 --retry-all-errors "127.0.0.1:$port/-/ready" >/dev/null
+    value istio first
+    "$coalmine" metric --canary canary.yaml --prometheus "http://127.0.0.1:$port" --at "$(date -u -d "@$now" +%FT%TZ)" >"$out" || true
+    kill "$store"
+    says 'warning  the metric store refuses to subtract its counters'
 }
 
 test_without_the_deviation_rate_misses_the_first_errors() {

@@ -325,9 +325,26 @@ static const char *one_line(const struct metric_job *j, struct arena *arena, con
 
 /* What a metric cannot see. */
 struct warnings {
-    const char *texts[UNSEEN_WARNINGS_MAX + STORE_WARNINGS_MAX];
+    const char *texts[UNSEEN_WARNINGS_MAX + STORE_WARNINGS_MAX + 2];
     size_t count;
 };
+
+/* Add the two warnings about the count of requests. */
+static void warn_of_counts(struct arena *arena, const struct asked *q, struct warnings *w)
+{
+    const char *text = NULL;
+
+    if (q->has_refused_counts)
+        w->texts[w->count++] = BUILTIN_COUNTS_REFUSED;
+    if (q->few_requests > 0)
+        text = arena_printf(arena,
+                            metric_is_success_rate(q->metric)
+                                ? "one of %llu requests has failed, and that alone fails no check"
+                                : "there were only %llu requests, and one slow one fails no check",
+                            (unsigned long long)q->few_requests);
+    if (text)
+        w->texts[w->count++] = text;
+}
 
 struct metric_result {
     struct asked asked;
@@ -477,9 +494,10 @@ static int check_once(struct metric_job *j)
         warnings.count = unseen_warnings(&j->asking, &q, warnings.texts);
         if (j->checks == 0) /* these queries may read much */
             warnings.count += store_warnings(&j->asking, &q, warnings.texts + warnings.count);
+        warn_of_counts(arena, &q, &warnings);
         if (codes[q.verdict] > code)
             code = codes[q.verdict];
-        if (first == ASKED_PASSES)
+        if (first == ASKED_PASSES && !(q.few_requests > 0 && metric_is_success_rate(q.metric)))
             first = q.verdict;
         if (i + 1 == j->count && (first == ASKED_FAILS || first == ASKED_NO_VALUE))
             j->failed++; /* what cannot be read counts for nothing */

@@ -55,6 +55,8 @@ struct asked {
     int64_t from_ms, to_ms; /* the window that the value covers */
     uint32_t points;        /* how many values the source gave */
     const char *text;       /* why there is no value */
+    bool has_refused_counts; /* the store does not subtract counters, so `query` has rate() */
+    uint64_t few_requests;   /* of a failing value, if a check would forgive one bad one; else 0 */
 };
 
 /*
