@@ -56,6 +56,7 @@ struct story_asked {
     int64_t manual_weight; /* the step that waits for a person; 100 = the promotion, 0 = none */
     ms_t quick_revert_ms;
     ms_t gather_ms; /* for so long the judge of the success rate waits for requests; 0 = it does not */
+    bool counts;    /* no metric has a sample size, so the built-in ones have the default waits */
     const cJSON *metrics, *webhooks;
     bool skips;
 };
@@ -71,7 +72,7 @@ unsigned asked_count_hooks(const struct story_asked *a, const char *type);
 bool asked_has_hook(const struct story_asked *a, const char *type);
 /* What the newest answer of the gates of this type is: open or not. */
 bool has_gate(const struct stage *s, const struct story_asked *a, const char *type, bool open);
-/* Do the operator's settings forbid one of the webhooks now? */
+/* Do the operator's settings forbid a webhook now that the release must wait for? */
 bool has_denied_hook(const struct stage *s, const struct story_asked *a);
 /* May a webhook fail a check, or roll the release back? */
 bool hooks_may_fail(const struct stage *s, const struct story_asked *a);
@@ -95,6 +96,11 @@ enum quality quality_of_metrics(const struct stage *s, const struct watched *w,
 /* The same, unless something else may decide its release. */
 enum quality quality_of_release(const struct stage *s, struct watched *w,
                                 const struct story_asked *a);
+
+/* Note the first step and each failed check, from which the waits for requests are timed. */
+void note_counts_from(const struct stage *s, struct watched *w);
+/* May the release now wait for the first value, or for the requests of a quiet service? */
+bool may_wait_by_clock(const struct stage *s, const struct watched *w, const struct story_asked *a);
 
 /* ---- what is so, and what has happened in this release or still lasts: rules_past.c ---- */
 

@@ -110,8 +110,9 @@ static void judge_standstill(struct stage *s, struct watched *w, const struct st
 
     if (w->progress.was_quiet) /* each check of this step may gather requests */
         most += (a->threshold + a->more_checks) * a->gather_ms;
-    count_time(&w->progress.standing_ms,
-               due && !waits_for_somebody(s, w, a) && !waits_in_line(s, w), false, ms);
+    if (!may_wait_by_clock(s, w, a))
+        count_time(&w->progress.standing_ms,
+                   due && !waits_for_somebody(s, w, a) && !waits_in_line(s, w), false, ms);
     if (w->progress.standing_ms > most)
         rule_broken(s, RULE_ENDS, w, unstarted ? "a release never starts" : "a release never ends");
 }

@@ -200,7 +200,9 @@ static void judge_routes(struct stage *s, struct watched *w, const struct simkub
     if (has_other_owner(write->after, stage_canary(s, w->name)))
         return;
     judge_sides(s, w, &was, &now);
-    judge_cookies(s, w, write->after);
+    /* A new Canary adopts the routes of a deleted one with the cookie that they already give. */
+    if (!json_equal(json_get(write->before, "spec"), json_get(write->after, "spec")))
+        judge_cookies(s, w, write->after);
     judge_filters(s, w, write->after);
     judge_testers(s, w, write->after, now.weight);
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "engine/num.h"
 #include "testbed/story/rules_parts.h"
 
@@ -49,6 +50,11 @@ static void add_annotations(const cJSON *annotations, struct story_asked *a)
         a->manual_weight = *lengths == 'p' ? 100 : strtol(lengths, NULL, 10);
     if (strstr(judge, "gather="))
         a->gather_ms = duration_of(wait ? wait + strlen("max-wait=") : "", 3600000);
+    a->counts = true;
+    for (const cJSON *one = build_members(annotations); one; one = one->next)
+        if (starts_with(one->string, "coalmine.dev/judge") && cJSON_IsString(one) &&
+            (strstr(one->valuestring, "gather=") || strstr(one->valuestring, "min-samples=")))
+            a->counts = false;
     a->watches = watch_ms > 0;
     a->quick_revert_ms = duration_of(json_text(annotations, "coalmine.dev/quick-revert"), watch_ms);
     a->at_once = strcmp(json_text(annotations, "coalmine.dev/rollback"), "at-once") == 0;
@@ -158,7 +164,10 @@ bool has_denied_hook(const struct stage *s, const struct story_asked *a)
 
     cJSON_ArrayForEach(hook, a->webhooks)
     {
-        if (answers_hook(s, json_text(hook, "name")).is_denied)
+        const char *type = json_text(hook, "type");
+
+        if (answers_hook(s, json_text(hook, "name")).is_denied && strcmp(type, "event") != 0 &&
+            strcmp(type, "post-rollout") != 0)
             return true;
     }
     return false;

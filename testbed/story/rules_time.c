@@ -83,7 +83,11 @@ static void judge_serving(struct stage *s, struct watched *w, const struct story
                new || !is_rest(w->seen.phase), ms);
     if (is_kept && new)
         stands = true;
-    count_time(&w->unjudged_ms, new && !stands, stands, ms);
+    /* A denial has no deadline, and the checks get all their time again after it. */
+    if (has_denied_hook(s, a))
+        w->unjudged_ms = 0;
+    else if (!new || !may_wait_by_clock(s, w, a))
+        count_time(&w->unjudged_ms, new && !stands, stands, ms);
     count_time(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
     count_time(&w->failing_ms,
                new && !stands && !is_replaced && s->story->traffic == 0 &&
@@ -292,6 +296,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
         return;
     }
     a = asked_by(s, w);
+    note_counts_from(s, w);
     judge_serving(s, w, &a, ms);
     judge_way_back(s, w, &a, ms);
     judge_waiting(s, w, &a, ms);

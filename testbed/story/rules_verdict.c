@@ -13,6 +13,10 @@
 #include "testbed/story/rules_parts.h"
 
 #define OUTAGE_PERMILLE 500 /* of queries that fail: a release may then never be judged */
+#define REQUESTS_WAIT_MS 900000 /* from the first step or the last failed check */
+#define SCRAPE_MS 60000
+#define ENOUGH_USUAL 100
+#define SURELY_BAD_PERCENT 25 /* at this success rate, two of two requests fail */
 
 static const char *judge_of(const struct stage *s, const struct watched *w, const cJSON *metric)
 {
@@ -24,10 +28,80 @@ static const char *judge_of(const struct stage *s, const struct watched *w, cons
                        json_str_or(annotations, "coalmine.dev/judge", "threshold"));
 }
 
+/* ---- the default rules of the built-in metrics ---- */
+
+static bool counts_requests(const struct stage *s, const struct watched *w,
+                            const struct story_asked *a, const cJSON *metric)
+{
+    const char *name = asked_metric_name(metric);
+
+    return a->counts && starts_with(judge_of(s, w, metric), "threshold") &&
+           (strcmp(name, "request-success-rate") == 0 || strcmp(name, "request-duration") == 0);
+}
+
+/* The requests of which one may be bad within the metric's bounds. */
+static int64_t enough_for(const cJSON *metric)
+{
+    const cJSON *min = json_at(metric, "thresholdRange", "min", NULL);
+
+    return cJSON_IsNumber(min) && min->valuedouble < 100
+               ? (int64_t)(100 / (100 - min->valuedouble) + 0.999)
+               : ENOUGH_USUAL;
+}
+
+static bool has_one_bad_request(const cJSON *metric, const struct story_reading *r)
+{
+    return strcmp(r->metric, "request-success-rate") == 0 && r->requests > 1 &&
+           r->requests < enough_for(metric) && reading_errors(r) <= 1;
+}
+
+/* Would a pass promote the version, or give it all traffic? */
+static bool is_at_last_check(const struct stage *s, const struct watched *w,
+                             const struct story_asked *a)
+{
+    const cJSON *status = status_of(s, w), *step;
+    const int64_t weight = json_int(status, "canaryWeight", 0);
+
+    if (a->last_step == 0 || weight == 0)
+        return json_int(status, "iterations", 0) + 1 >= a->checks;
+    cJSON_ArrayForEach(step, a->step_weights)
+    {
+        if (step->valueint > weight)
+            return step->valueint >= 100;
+    }
+    return weight >= a->last_step || weight + a->step >= 100;
+}
+
+void note_counts_from(const struct stage *s, struct watched *w)
+{
+    const cJSON *status = status_of(s, w);
+    const int64_t failed = json_int(status, "failedChecks", 0);
+    struct check_facts *c = &w->checks;
+
+    if (json_int(status, "canaryWeight", 0) == 0 && json_int(status, "iterations", 0) == 0)
+        c->counts_from_ms = 0;
+    else if (c->counts_from_ms == 0 || failed > c->failed)
+        c->counts_from_ms = stage_now(s);
+    c->failed = failed;
+}
+
+bool may_wait_by_clock(const struct stage *s, const struct watched *w, const struct story_asked *a)
+{
+    const ms_t age_ms = stage_now(s) - w->checks.counts_from_ms;
+    const bool is_quiet = s->story->traffic > 0 || a->matches;
+
+    if (w->checks.counts_from_ms == 0 || !w->checks.is_scarce)
+        return false;
+    if (is_quiet || is_at_last_check(s, w, a))
+        return age_ms <= REQUESTS_WAIT_MS + a->warm_up_checks * a->interval_ms;
+    return w->checks.failed == 0 && age_ms <= SCRAPE_MS + a->interval_ms;
+}
+
 /* ---- good, bad or unclear ---- */
 
 static enum quality quality_of_reading(const struct stage *s, const struct watched *w,
-                                       const cJSON *metric, const struct story_reading *r)
+                                       const struct story_asked *a, const cJSON *metric,
+                                       const struct story_reading *r)
 {
     const char *judge = judge_of(s, w, metric), *name = asked_metric_name(metric);
     const struct story_reading old = answers_reading(s, name, w->seen.version[SIDE_PRIMARY]);
@@ -38,6 +112,8 @@ static enum quality quality_of_reading(const struct stage *s, const struct watch
     if (!reading_is_bad(r, metric))
         return starts_with(judge, "threshold") || r->value == old.value ? QUALITY_GOOD
                                                                         : QUALITY_UNCLEAR;
+    if (counts_requests(s, w, a, metric) && has_one_bad_request(metric, r))
+        return QUALITY_UNCLEAR;
     if (strstr(judge, " k=") || strstr(judge, "bounds=ignore"))
         return QUALITY_UNCLEAR;
     return compares && old.value != answers_healthy(name) ? QUALITY_UNCLEAR : QUALITY_BAD;
@@ -54,7 +130,7 @@ enum quality quality_of_metrics(const struct stage *s, const struct watched *w,
 
         if (!is_only_observed(s, w, m))
             worst = (enum quality)most(worst, r.requests >= 0 ? QUALITY_UNCLEAR
-                                                              : quality_of_reading(s, w, m, &r));
+                                                              : quality_of_reading(s, w, a, m, &r));
     }
     return worst;
 }
@@ -72,14 +148,26 @@ static bool others_may_decide(const struct stage *s, struct watched *w, const st
            (f->hook_error > 0 || f->hook_late > 0 || f->api.silence > 0);
 }
 
+/* Can a quiet service have so few requests that at most one of them fails? */
+static bool may_show_one_error(const struct stage *s, const struct watched *w,
+                               const struct story_asked *a)
+{
+    const struct story_reading r =
+        answers_reading(s, "request-success-rate", w->seen.version[SIDE_CANARY]);
+
+    return s->story->traffic > 0 && a->gather_ms == 0 && r.value > SURELY_BAD_PERCENT &&
+           r.value < 100;
+}
+
 enum quality quality_of_release(const struct stage *s, struct watched *w,
                                 const struct story_asked *a)
 {
     const enum quality quality = quality_of_metrics(s, w, a);
-    /* Too few requests or slow pods may fail a good version, but never promote a bad one. */
+    /* Too few requests or slow pods may fail a good version. */
     const bool may_lack_checks = s->story->traffic > 0 || s->story->startup_ms > a->deadline_ms;
 
-    return others_may_decide(s, w, a) || (quality == QUALITY_GOOD && may_lack_checks)
+    return others_may_decide(s, w, a) || (quality == QUALITY_GOOD && may_lack_checks) ||
+                   may_show_one_error(s, w, a)
                ? QUALITY_UNCLEAR
                : quality;
 }
@@ -147,7 +235,7 @@ static bool hear_metric(struct stage *s, struct watched *w, const struct story_a
                         const cJSON *metric, const struct story_reading *r)
 {
     const char *judge = judge_of(s, w, metric);
-    const enum quality quality = quality_of_reading(s, w, metric, r);
+    const enum quality quality = quality_of_reading(s, w, a, metric, r);
     const bool is_enough = has_enough_requests(judge, r);
     const bool warms_up = a->warm_up_checks > 0 && (strcmp(r->metric, "request-duration") == 0 ||
                                                     strcmp(r->metric, METRIC_MEAN_DURATION) == 0);
@@ -158,6 +246,9 @@ static bool hear_metric(struct stage *s, struct watched *w, const struct story_a
     count_check(s, w, a, may_fail, quality == QUALITY_BAD && is_enough && !warms_up);
     w->checks.is_inexact |=
         may_fail && (!starts_with(judge, "threshold") || strstr(judge, "disaster="));
+    if (counts_requests(s, w, a, metric))
+        w->checks.is_scarce =
+            r->kind == READING_NONE || (r->requests >= 0 && r->requests < 2 * enough_for(metric));
     w->unread |= r->kind == READING_FAULT;
     if (r->kind != READING_FAULT && (!is_enough || (may_fail && quality == QUALITY_UNCLEAR)))
         w->progress.was_quiet = w->checks.may_wait = true;
@@ -197,5 +288,5 @@ void threshold_change(struct watched *w, const struct seen *now)
         (is_analysing(now) && !is_analysing(&w->seen)))
         w->checks.bad = 0;
     if (is_rest(w->seen.phase))
-        w->checks.is_inexact = w->checks.may_wait = false;
+        w->checks.is_inexact = w->checks.may_wait = w->checks.is_scarce = false;
 }

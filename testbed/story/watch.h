@@ -186,6 +186,9 @@ struct check_facts {
     ms_t bad_ms;     /* when the last of them was */
     bool is_inexact; /* a statistical test has had a reading that was not good */
     bool may_wait;   /* a reading since the last whole check may have given no verdict */
+    bool is_scarce;  /* the newest reading of a built-in metric had few requests, or none */
+    int64_t failed;  /* the status's failed checks, when `counts_from_ms` was set */
+    ms_t counts_from_ms; /* the first step, or the last failed check; 0 = no step was taken */
 };
 
 /* The canary's last shares of the users (traffic.c). */

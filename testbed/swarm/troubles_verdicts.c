@@ -4,6 +4,7 @@
 #include "testbed/swarm/draft.h"
 
 #define SUCCESS_RATE "{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}"
+#define LONG_WAITS_STREAM 22 /* of the seed's randomness */
 
 /* A webhook says no from the start or from some time on, and may say yes again later. */
 void trouble_webhook_says_no(struct draft *d)
@@ -119,6 +120,48 @@ static void metric_is_flaky(struct draft *d)
     }
 }
 
+/* The operator's settings forbid a webhook for a while, maybe for longer than every deadline. */
+static void webhook_is_denied(struct draft *d)
+{
+    static const char *const types[] = {"pre-rollout", "rollout", "rollout", "confirm-promotion"};
+    const char *type = types[draft_between(d, 0, 3)];
+    const int64_t at = draft_chance(d, 40) ? 1000 : draft_under_way(d);
+
+    draft_item(&d->webhooks, "{name: tenant, type: %s, url: \"http://tenant/\"}", type);
+    draft_happen(d, at, "hook: {tenant: denied}");
+    if (d->metrics.len == 0 && draft_chance(d, 40)) /* as without its load test */
+        draft_item(&d->metrics, "request-success-rate: {versions: {v2: none}}");
+    draft_happen(d, at + draft_between(d, 60, 1500) * 1000, "hook: {tenant: open}");
+}
+
+/* A service has a few requests a minute. Some of them may fail, and they may end for a while. */
+static void service_is_quiet(struct draft *d)
+{
+    const int64_t at = draft_under_way(d);
+
+    if (d->strategy != STEPS || d->judged || d->worker)
+        return;
+    d->traffic = draft_between(d, 1, 60);
+    if (d->metrics.len == 0 && draft_chance(d, 40))
+        draft_item(&d->metrics, "request-success-rate: {versions: {v2: %d}}",
+                   draft_number(d, 85, 98));
+    if (draft_chance(d, 30)) {
+        draft_happen(d, at, "traffic: 0");
+        draft_happen(d, at + draft_between(d, 60, 1500) * 1000, "traffic: %d", (int)d->traffic);
+    }
+}
+
+/* These draw from a stream of their own, so the rest of the life is the same without them. */
+static void draw_long_waits(struct draft *d, uint64_t seed)
+{
+    const struct rng others = d->r;
+
+    d->r = rng_init(seed, 0, LONG_WAITS_STREAM);
+    if (!d->ends_with && draft_chance(d, 25))
+        (draft_chance(d, 50) ? webhook_is_denied : service_is_quiet)(d);
+    d->r = others;
+}
+
 /* The end can be foreseen only if nobody has to approve, and no other trouble was drawn. */
 static bool ends_by_itself(const struct draft *d)
 {
@@ -177,4 +220,5 @@ void draw_verdicts(struct draft *d, uint64_t seed)
         deploy_at_closed_gate(d);
     else
         kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);
+    draw_long_waits(d, seed);
 }

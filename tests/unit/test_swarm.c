@@ -249,14 +249,15 @@ END_TEST
 START_TEST(a_leader_may_lose_its_lease_at_any_call)
 {
     struct swarm_plan plan;
-    struct story_result r = {.losses = 1};
+    struct story_result r;
     int losses = 0;
 
     calm_plan(&plan, _i);
     plan.operators = 2;
     plan.end_count = 1;
     plan.ends[0].end = END_DEPOSED;
-    for (int64_t n = 3; r.losses == 1 && losses < 12; n += EVERY) {
+    /* A call that opens a watch loses no lease, so the search goes on after it. */
+    for (int64_t n = 3; n < 20 * EVERY && losses < 12; n += EVERY) {
         plan.ends[0].request = n;
         ck_assert_int_eq(swarm_live(from, &plan, NULL, NULL, &r), 0);
         ck_assert_msg(r.wrong_count == 0, "deposed at call %d: %s", (int)n, r.wrongs[0].text);
