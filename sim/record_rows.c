@@ -17,7 +17,7 @@ static bool is_metric_verdict(unsigned id)
                         id == EVENT_M_NOT_FINITE || id == EVENT_M_JUDGED;
     const bool only_observed = id >= EVENT_M_OBSERVED && id <= EVENT_M_OBSERVED_FEW;
     const bool undecided = id == EVENT_M_WAIT || id == EVENT_M_QUIET || id == EVENT_M_UNCOMPARED ||
-                           id == EVENT_M_WARMING_UP;
+                           id == EVENT_M_WARMING_UP || id == EVENT_M_RECOVERS;
 
     return failed || only_observed || undecided;
 }
@@ -63,7 +63,10 @@ static void check_verdict(struct check_row *c, const struct answer *answer, cons
     else if (note && note->id != EVENT_M_WAIT)
         c->verdict = VERDICT_FAIL;
     if (note && (note->id == EVENT_M_WAIT || note->id == EVENT_M_OBSERVED_FEW ||
-                 note->id == EVENT_M_UNCOMPARED || note->id == EVENT_M_WARMING_UP))
+                 note->id == EVENT_M_UNCOMPARED || note->id == EVENT_M_WARMING_UP ||
+                 note->id == EVENT_M_RECOVERS))
+        c->verdict = VERDICT_WAIT;
+    if (answer->is_pending && !note && c->verdict != VERDICT_ERROR)
         c->verdict = VERDICT_WAIT;
     if (c->verdict == VERDICT_FAIL &&
         (note->id == EVENT_M_OBSERVED ? note->a : note->id) <= EVENT_M_VAL_LOW) {
@@ -80,7 +83,8 @@ struct check_row check_row_of(const struct spec *spec, const struct ask *ask,
                           .metric = ask->metric,
                           .cause = answer->cause,
                           .has_value = answer->outcome == OUTCOME_OK,
-                          .window_ms = metric_window_ms(m),
+                          .window_ms =
+                              answer->counted_ms > 0 ? answer->counted_ms : metric_window_ms(m),
                           .value = answer->value,
                           .canary_errors = answer->canary_errors,
                           .canary_requests = answer->canary_requests,

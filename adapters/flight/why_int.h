@@ -36,6 +36,8 @@ struct explaining {
     uint32_t slow_starts, other_failures; /* too slow in the first check of a step; all others */
     const struct why_check *failed_last; /* of those that count; NULL = none has */
     int32_t failed_checks; /* as the status last counted them */
+    int32_t late_failures; /* checks that had waited, and failed with a later one */
+    bool had_few_requests; /* a check has passed because its wait for requests was over */
     bool let_through;      /* in place, Kubernetes has rolled it out */
 };
 

@@ -4,6 +4,8 @@
 #include "adapters/base/event_text.h"
 #include "adapters/base/shell_word.h"
 #include "adapters/flight/why_int.h"
+#include "engine/counted.h"
+#include "engine/duration.h"
 
 static const char *times(struct arena *arena, uint32_t count)
 {
@@ -38,6 +40,41 @@ static void say_observed(const struct why *w, struct strbuf *out)
         if (c->if_trusted && first == c)
             strbuf_addf(out, "; %s is only observed, and %s", c->name, c->if_trusted);
     }
+}
+
+static uint32_t forgiven_checks(const struct release *r, const char *name)
+{
+    uint32_t count = 0;
+
+    for (const struct release_tick *t = r->ticks; t < r->ticks + r->tick_count; t++) {
+        const struct analysis_spec *an = &t->spec->analysis;
+
+        for (uint32_t i = t->heard_at; i < t->heard_at + t->heard_count; i++) {
+            const struct heard *h = &r->heard[i];
+
+            if (h->kind == ASK_METRIC && h->index < an->metric_count &&
+                strcmp(an->metrics[h->index].name, name) == 0 &&
+                counted_forgives(&an->metrics[h->index], &h->answer))
+                count += 1 + (t->repeats ? t->repeats->count : 0);
+        }
+    }
+    return count;
+}
+
+/* Append what the checks have let pass: single bad requests, and too few requests at the end. */
+static void say_accepted(const struct explaining *e, struct strbuf *out)
+{
+    for (uint32_t i = 0; e->spec && i < e->spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &e->spec->analysis.metrics[i];
+        const uint32_t count = m->judge.forgives_one ? forgiven_checks(e->release, m->name) : 0;
+
+        if (count > 0)
+            strbuf_addf(out, "; one bad request was forgiven in %u check%s of %s", count,
+                        count == 1 ? "" : "s", m->name);
+    }
+    if (e->had_few_requests)
+        strbuf_addf(out, "; its last check passed on few requests, after waiting %s for more",
+                    duration_text(COUNTED_WAIT_MS).text);
 }
 
 static bool has_gap(const struct release *r)
@@ -75,7 +112,7 @@ static void say_checks(struct explaining *e, struct strbuf *out)
 {
     const struct why_check *first = deciding_check(e);
     const bool crashes_decide = !e->disaster && e->crashes > (first ? first->count : 0);
-    int32_t unseen = e->why->failed - (int32_t)e->crashes;
+    int32_t unseen = e->why->failed - (int32_t)e->crashes - e->late_failures;
     size_t said = 0;
 
     if (crashes_decide)
@@ -93,6 +130,9 @@ static void say_checks(struct explaining *e, struct strbuf *out)
         strbuf_adds(out, said++ ? "; " : "");
         say_check(c, out);
     }
+    if (e->late_failures > 0)
+        strbuf_addf(out, "; %d earlier check%s had waited for its first value, and failed too",
+                    (int)e->late_failures, e->late_failures == 1 ? "" : "s");
     if (e->crashes > 0 && !crashes_decide)
         say_crashes(e, said++, out);
     if (said == 0 && unseen == 0) /* a promotion resets the status's count */
@@ -367,8 +407,10 @@ const char *why_sentence(struct explaining *e, bool cause_only)
                     w->ending == ENDING_PROMOTED && w->cause == WHY_CHECKS ? ", though " : ": ");
         say_cause(e, cause_only, &out);
     }
-    if (w->ending != ENDING_ROLLED_BACK) /* that sentence is about what decided */
+    if (w->ending != ENDING_ROLLED_BACK) { /* that sentence is about what decided */
+        say_accepted(e, &out);
         say_observed(w, &out);
+    }
     text = arena_strdup(e->arena, strbuf_str(&out));
     strbuf_release(&out);
     return text;

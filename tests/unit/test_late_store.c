@@ -209,6 +209,17 @@ START_TEST(the_last_step_lasts_until_the_store_has_seen_most_of_an_interval)
 }
 END_TEST
 
+START_TEST(the_latest_store_takes_as_long_as_the_commands_say)
+{
+    const struct spec spec = {.analysis.interval_ms = 30 * SECOND_MS};
+    const ms_t step_ms = spec.analysis.interval_ms + store_wait_ms(&spec, STORE_DELAY_MAX_MS);
+
+    prepare(by_weight, (struct store){.delay_ms = STORE_DELAY_MAX_MS});
+    ck_assert_int_eq(release_ends("Succeeded"), step_ms / SECOND_MS);
+    ck_assert_int_eq((last_ms - first_ms) / SECOND_MS, step_ms / SECOND_MS);
+}
+END_TEST
+
 START_TEST(a_failing_value_counts_at_once)
 {
     prepare(by_weight, (struct store){.delay_ms = 20 * SECOND_MS, .breaks = true});
@@ -413,6 +424,7 @@ static void send_command_during_the_wait(void)
     user_waits(SECOND_MS);
     ck_assert_msg(strstr(user_status(), LATE_WORDS) && strstr(user_status(), "is 4m behind"), "%s",
                   user_status());
+    ck_assert_msg(strstr(user_status(), "at most 4m more"), "%s", user_status());
     user_sends("podinfo", command);
     user_waits(35 * SECOND_MS);
     ck_assert(!has_phase("podinfo", "Progressing"));
@@ -447,6 +459,7 @@ static const struct test tests[] = {
     TEST_EACH(a_version_that_breaks_at_its_last_step_is_rolled_back, plans),
     TEST_EACH(a_healthy_version_is_promoted_one_check_later, plans),
     TEST_EACH(the_last_step_lasts_until_the_store_has_seen_most_of_an_interval, paces),
+    TEST(the_latest_store_takes_as_long_as_the_commands_say),
     TEST(a_failing_value_counts_at_once),
     TEST(a_version_without_series_is_still_rolled_back),
     TEST_TIMES(late_samples_hold_the_promotion_too, 2),

@@ -106,7 +106,8 @@ static bool failed_in(struct metric_check *c, const struct canary_event *t,
     bool none = r->id == EVENT_M_RATE_NONE || r->id == EVENT_M_DUR_NONE ||
                 r->id == EVENT_M_INL_NONE || r->id == EVENT_M_TPL_NONE ||
                 r->id == EVENT_M_OBSERVED_NONE;
-    bool waits = r->id == EVENT_M_WAIT || r->id == EVENT_M_OBSERVED_FEW;
+    bool waits =
+        r->id == EVENT_M_WAIT || r->id == EVENT_M_OBSERVED_FEW || r->id == EVENT_M_RECOVERS;
 
     c->at_ms = t->at_ms;
     c->valued = r->valued;
@@ -168,6 +169,8 @@ static struct metric_check newest_check(const struct telling *tell, uint32_t ind
 
         if (c.at_ms > 0 && (!goes_on || t->at_ms + TOGETHER_MS < c.at_ms))
             break;
+        if (r->index == index && r->id == EVENT_M_RECOVERS && cJSON_IsNumber(value))
+            return (struct metric_check){t->at_ms, value->valuedouble, true, "wait", NULL};
         if (r->index == index && (observed || event_holder(r) == HOLDER_METRIC) &&
             failed_in(&c, t, r))
             break;
@@ -219,6 +222,20 @@ static bool is_excused(const struct outlook *o, const struct metric_spec *m)
 }
 
 /*
+ * Has a value out of bounds from `at_ms` failed no check, because only one of few requests was bad?
+ * The status keeps no counts, so that is known only if no check has failed since.
+ */
+static bool is_forgiven(const struct outlook *o, const struct metric_spec *m, int64_t at_ms)
+{
+    if (!m->judge.forgives_one || m->judge.excused_by_primary || m->warms_up ||
+        o->status.phase == PHASE_FAILED || json_bool(o->record, "byPerson", false))
+        return false;
+    if (o->status.failed_checks == 0 && (phase_facts[o->status.phase] & F_ANALYSING))
+        return true;
+    return o->last_check.message == NULL || o->last_check.at_ms + TOGETHER_MS < at_ms;
+}
+
+/*
  * Is a metric's newest value outside its bounds, although the last check has not failed? Its
  * statistical test has forgiven the value, or the release now waits for that value to settle.
  */
@@ -235,7 +252,8 @@ static bool has_uncounted_bad_value(const struct outlook *o)
             continue;
         if (forgives && is_outside_bounds(m, c.value))
             return true;
-        if (o->waiting.what == FOR_LATE_DATA && !m->judge.ignores_bounds && is_beyond(m, c.value))
+        if (o->waiting.what == FOR_LATE_DATA && !m->judge.ignores_bounds && is_beyond(m, c.value) &&
+            !is_forgiven(o, m, c.at_ms))
             return true;
     }
     return false;
@@ -249,6 +267,8 @@ bool checks_are_failing(const struct outlook *o)
     if (!(phase_facts[o->status.phase] & F_ANALYSING) || wait == FOR_WARM_UP ||
         (wait == FOR_REQUESTS && o->memory.unread_checks == 0))
         return false;
+    if (wait == FOR_MORE_REQUESTS)
+        return false; /* no value of this check has failed */
     if (wait == FOR_NEXT_CHECK || has_uncounted_bad_value(o))
         return true;
     if (o->status.failed_checks == 0 && o->memory.unread_checks == 0)
@@ -284,9 +304,13 @@ static cJSON *build_check(const struct telling *tell, uint32_t index)
     const struct metric_spec *m = &o->canary.spec.analysis.metrics[index];
     struct metric_check c = newest_check(tell, index);
     struct threshold_range bounds;
+    bool forgiven;
 
     if (c.valued && is_beyond(m, c.value) && is_excused(o, m))
         c.verdict = "wait";
+    forgiven = c.valued && is_beyond(m, c.value) && is_forgiven(o, m, c.at_ms);
+    if (forgiven)
+        c.verdict = "pass";
     if (is_same_text(c.verdict, "pass") && ended_badly(o, m, c.value))
         c.verdict = "fail";
     metric_bounds(m, &bounds);
@@ -297,7 +321,7 @@ static cJSON *build_check(const struct telling *tell, uint32_t index)
         build_time(c.at_ms), "windowMs", build_int(metric_window_ms(m)), "query",
         build_text_or_null(query_of(o, m, tell->kube)), "error", build_text_or_null(c.error),
         "observeOnly", m->observe_only ? build_bool(true) : NULL, "unit", build_given(why_unit(m)),
-        NULL);
+        "forgiven", forgiven ? build_bool(true) : NULL, NULL);
 }
 
 cJSON *build_checks(const struct telling *tell)
@@ -340,7 +364,7 @@ static cJSON *build_point(const struct outlook *o, uint32_t point)
         if (!last_check_value(c, m->name, point, &value))
             continue;
         build_set(values, m->name, cJSON_CreateNumber(value));
-        if (is_beyond(m, value))
+        if (is_beyond(m, value) && !is_forgiven(o, m, c->points[point].at_ms))
             build_append(failed, build_str(m->name));
         if (last_check_old_value(c, m->name, point, &value)) {
             primary = primary ? primary : build_object(NULL);

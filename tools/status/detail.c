@@ -18,6 +18,13 @@
 
 /* ---- what was, and what comes ---- */
 
+/* Does the release go on at the holder's `until`? Otherwise that time is a deadline. */
+static bool ends_by_itself(const struct outlook *o)
+{
+    return o->holder.kind == HOLDER_METRIC && o->holder.until_ms > 0 &&
+           (o->waiting.what == FOR_MORE_REQUESTS || o->waiting.what == FOR_LATE_DATA);
+}
+
 static cJSON *build_holder(const struct outlook *o)
 {
     const struct holder *h = &o->holder;
@@ -27,7 +34,8 @@ static cJSON *build_holder(const struct outlook *o)
     return build_object("kind", build_str(holder_kind_name(h->kind)), "name",
                         build_text_or_null(h->name), "answer", build_text_or_null(h->answer),
                         "since", build_time(h->since_ms), "until", build_time(h->until_ms),
-                        "advice", build_text_or_null(h->advice), "promoteSkips",
+                        "advice", build_text_or_null(h->advice), "endsByItself",
+                        ends_by_itself(o) ? build_bool(true) : NULL, "promoteSkips",
                         o->waiting.what == FOR_OLD_ERRORS ? build_bool(true) : NULL, NULL);
 }
 

@@ -203,7 +203,7 @@ static struct holder by_wait(const struct outlook *o)
             .kind = HOLDER_GROUP,
             .sentence = arena_printf(o->arena, "it waits for %s", *name ? name : "its group")};
     if (wait == FOR_MORE_REQUESTS)
-        return with_details(o, HOLDER_METRIC);
+        return in_plain_words(o, HOLDER_METRIC);
     if (metric_without_series(o))
         return (struct holder){.kind = HOLDER_METRIC,
                                .sentence = arena_printf(o->arena, "metric %s has no series",

@@ -85,6 +85,8 @@ export interface Check {
   max: number | null;
   verdict: "pass" | "fail" | "none" | "error" | "wait" | null;
   observeOnly?: boolean;
+  /** The value is out of bounds, but only one of few requests was bad. */
+  forgiven?: boolean;
   unit?: "%" | "ms";
   at: string | null;
   windowMs: number | null;
@@ -177,6 +179,8 @@ export interface Holder {
   since: string | null;
   /** Its deadline, or when its window opens. */
   until: string | null;
+  /** The release goes on at `until`, which is then no deadline. */
+  endsByItself?: boolean;
   advice: string | null;
 }
 export interface Action {

@@ -20,7 +20,8 @@ static bool ends_checks(const struct note *n)
 {
     const bool metric_failed = (n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
                                n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED;
-    const bool metric_waits = n->id == EVENT_M_WAIT || n->id == EVENT_M_QUIET;
+    const bool metric_waits =
+        n->id == EVENT_M_WAIT || n->id == EVENT_M_QUIET || n->id == EVENT_M_RECOVERS;
     const bool ends_before_metrics = n->id == EVENT_RO_FAIL || n->id == EVENT_RB_THRESHOLD;
 
     return n->kind == NOTE_EVENT && (ends_before_metrics || metric_failed || metric_waits);
