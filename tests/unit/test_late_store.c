@@ -43,6 +43,7 @@ static struct store {
     int time_status; /* of its answer to vector(time()); 0 = 200 */
     bool breaks;     /* the version fails 30% of its requests at its last step */
     bool is_silent;  /* the version has no series */
+    bool is_dead;    /* the version fails every request */
     /* Wall times between which an earlier version failed every request; 0 = none did. */
     int64_t errors_from_ms, errors_to_ms;
 } store;
@@ -125,6 +126,8 @@ static int late_store(void *self, const struct http_request *req, struct http_re
         return respond(ret, 200, &(double){0});
     if (store.is_silent || !shows(first_ms - store.late_ms))
         return respond(ret, 200, NULL);
+    if (store.is_dead && strstr(req->url, "%2A+100")) /* the share, and not the count */
+        return respond(ret, 200, &(double){0});
     return respond(ret, 200, &(double){store.breaks && shows(last_ms) ? 70 : 100});
 }
 
@@ -232,6 +235,16 @@ START_TEST(a_version_without_series_is_still_rolled_back)
     prepare(by_weight, (struct store){.delay_ms = 30 * SECOND_MS, .is_silent = true});
     release_ends("Failed");
     ck_assert_int_eq((checked_ms - first_ms) / SECOND_MS, 90); /* one wait, and two checks */
+}
+END_TEST
+
+START_TEST(the_checks_that_waited_for_the_store_fail_with_a_dead_version)
+{
+    prepare(by_weight, (struct store){.delay_ms = (30 + 10 * _i) * SECOND_MS, .is_dead = true});
+    opworld_patch(&w, USER_CANARY,
+                  "{\"spec\":{\"analysis\":{\"threshold\":8,\"interval\":\"10s\"}}}");
+    release_ends("Failed");
+    ck_assert_int_eq((checked_ms - first_ms) / SECOND_MS, 8 * 10);
 }
 END_TEST
 
@@ -462,6 +475,7 @@ static const struct test tests[] = {
     TEST(the_latest_store_takes_as_long_as_the_commands_say),
     TEST(a_failing_value_counts_at_once),
     TEST(a_version_without_series_is_still_rolled_back),
+    TEST_TIMES(the_checks_that_waited_for_the_store_fail_with_a_dead_version, 2),
     TEST_TIMES(late_samples_hold_the_promotion_too, 2),
     TEST(late_samples_add_two_minutes_at_most),
     TEST_EACH(the_age_of_samples_is_that_of_the_last_counter, counters),

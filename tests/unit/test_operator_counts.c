@@ -112,6 +112,50 @@ START_TEST(the_last_wait_survives_restarts_and_ends_with_a_warning)
 }
 END_TEST
 
+#define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
+#define ANALYSIS(members) "{\"spec\":{\"analysis\":{" members "}}}"
+#define TWO_ITERATIONS "\"stepWeights\":null,\"iterations\":2"
+
+static const struct {
+    const char *patch, *phase;
+} audiences[] = {
+    {ANALYSIS(TWO_ITERATIONS), "Succeeded"},
+    {ANALYSIS(TWO_ITERATIONS ",\"match\":[{\"headers\":{\"x\":{\"exact\":\"y\"}}}]"), "Succeeded"},
+    {ANALYSIS(""), "Failed"}, /* the weight says that requests were due */
+};
+
+START_TEST(only_a_test_may_end_while_the_last_check_waits)
+{
+    opworld_patch(&w, CANARY, audiences[_i].patch);
+    w.counts[1][0] = 6000;
+    deploy(100, 60);
+    opworld_run_for(&w, 360000);
+    ck_assert(opworld_said(&w, "Wait for more requests"));
+    w.canary_has_no_values = true;
+    opworld_run_for(&w, 540000);
+    w.canary_has_no_values = false; /* blue/green checks again after its switch */
+    opworld_run_for(&w, 600000);
+    ck_assert_str_eq(phase(), audiences[_i].phase);
+}
+END_TEST
+
+START_TEST(the_first_value_is_awaited_from_the_end_of_a_slow_hook)
+{
+    opworld_patch(
+        &w, CANARY,
+        ANALYSIS("\"interval\":\"10s\",\"threshold\":1,\"webhooks\":[{\"name\":\"test\","
+                 "\"type\":\"pre-rollout\",\"timeout\":\"3m\",\"url\":\"http://hook/\"}]"));
+    w.hooks_allow = true;
+    w.hook_ms = 120000;
+    w.canary_has_no_values = true;
+    w.counts[1][0] = 6000;
+    deploy(100, 1000);
+    opworld_run_for(&w, 300000);
+    ck_assert(opworld_said(&w, "Wait for more requests"));
+    ck_assert_str_eq(phase(), "Failed");
+}
+END_TEST
+
 static const struct {
     int status;
     double percent;
@@ -141,6 +185,8 @@ static const struct test tests[] = {
     TEST_TIMES(unanswered_requests_fail_unless_the_primary_has_them_too, 2),
     TEST_EACH(one_bad_request_among_good_ones_fails_no_check, errors),
     TEST(the_last_wait_survives_restarts_and_ends_with_a_warning),
+    TEST_EACH(only_a_test_may_end_while_the_last_check_waits, audiences),
+    TEST(the_first_value_is_awaited_from_the_end_of_a_slow_hook),
     TEST_EACH(a_store_that_refuses_the_counts_is_asked_for_rates, refusals),
 };
 
