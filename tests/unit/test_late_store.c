@@ -40,6 +40,7 @@ static const struct plan plans[] = {
 static struct store {
     ms_t delay_ms;
     ms_t late_ms;    /* its samples arrive so late */
+    ms_t scrape_ms;  /* from a step to its first scrape; 0 = SCRAPE_MS */
     int time_status; /* of its answer to vector(time()); 0 = 200 */
     bool breaks;     /* the version fails 30% of its requests at its last step */
     bool is_silent;  /* the version has no series */
@@ -82,7 +83,9 @@ static void note_steps(void)
 
 static bool shows(int64_t step_ms)
 {
-    return step_ms > 0 && wall_ms() - store.delay_ms - store.late_ms >= step_ms + SCRAPE_MS;
+    const ms_t scrape_ms = store.scrape_ms > 0 ? store.scrape_ms : SCRAPE_MS;
+
+    return step_ms > 0 && wall_ms() - store.delay_ms - store.late_ms >= step_ms + scrape_ms;
 }
 
 /* The metric's window is one minute long. */
@@ -234,7 +237,16 @@ START_TEST(a_version_without_series_is_still_rolled_back)
 {
     prepare(by_weight, (struct store){.delay_ms = 30 * SECOND_MS, .is_silent = true});
     release_ends("Failed");
-    ck_assert_int_eq((checked_ms - first_ms) / SECOND_MS, 90); /* one wait, and two checks */
+    ck_assert_int_eq((checked_ms - first_ms) / SECOND_MS, 30 + 60 + 30); /* delay, minute, check */
+}
+END_TEST
+
+START_TEST(a_scrape_every_minute_fails_no_check)
+{
+    prepare(by_weight, (struct store){.delay_ms = 30 * SECOND_MS, .scrape_ms = 55 * SECOND_MS});
+    opworld_patch(&w, USER_CANARY,
+                  "{\"spec\":{\"analysis\":{\"threshold\":1,\"interval\":\"10s\"}}}");
+    release_ends("Succeeded");
 }
 END_TEST
 
@@ -475,6 +487,7 @@ static const struct test tests[] = {
     TEST(the_latest_store_takes_as_long_as_the_commands_say),
     TEST(a_failing_value_counts_at_once),
     TEST(a_version_without_series_is_still_rolled_back),
+    TEST(a_scrape_every_minute_fails_no_check),
     TEST_TIMES(the_checks_that_waited_for_the_store_fail_with_a_dead_version, 2),
     TEST_TIMES(late_samples_hold_the_promotion_too, 2),
     TEST(late_samples_add_two_minutes_at_most),

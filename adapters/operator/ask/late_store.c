@@ -7,6 +7,7 @@
  */
 #include "adapters/metrics/providers/store_delay.h"
 #include "adapters/operator/ask/perform.h"
+#include "engine/counted.h"
 #include "engine/duration.h"
 #include "engine/least.h"
 
@@ -21,6 +22,15 @@ static int64_t needed_step_ms(struct op_tick *t, const struct answer *answer)
     if (answer->outcome == OUTCOME_OK && rollout_check_promotes(t->job->rollout, t->spec))
         return step_time_newest_ms(t);
     return 0;
+}
+
+/* An empty count waits for the first minute of traffic, so the store must have seen that minute. */
+static ms_t needed_part_ms(const struct spec *spec, const struct answer *answer)
+{
+    const bool awaits_scrape = answer->outcome == OUTCOME_NO_VALUE && answer->counted_ms > 0;
+
+    return most(store_needed_part_ms(spec),
+                awaits_scrape ? COUNTED_SCRAPE_MS - counted_slack_ms(spec) : 0);
 }
 
 /* An empty answer has no samples whose age could be measured. */
@@ -52,9 +62,9 @@ void late_store_await(struct op_tick *t, const struct measure *m, const char *qu
         return;
     step_ms = needed_step_ms(t, answer);
     age_ms = clock->wall_ms(clock->self) - step_ms;
-    harmless_ms = age_ms - store_needed_part_ms(t->spec);
+    harmless_ms = age_ms - needed_part_ms(t->spec, answer);
     /* A step in the future was timed by another clock, and would make the wait endless. */
-    if (step_ms == 0 || age_ms < 0 || harmless_ms >= STORE_DELAY_MAX_MS)
+    if (step_ms == 0 || age_ms < 0 || age_ms >= STORE_DELAY_MAX_MS + store_needed_part_ms(t->spec))
         return;
     delay = store_delay_ask(m->provider, &t->web, clock);
     if (delay.is_measured && m->ask->index < JUDGED_METRICS_MAX)
@@ -71,7 +81,7 @@ void late_store_await(struct op_tick *t, const struct measure *m, const char *qu
         return;
     answer->is_pending = true;
     explain_wait(t, delay, answer);
-    limit_ms = awaits_samples ? LATE_SAMPLES_MAX_MS : delay_ms + store_needed_part_ms(t->spec);
+    limit_ms = awaits_samples ? LATE_SAMPLES_MAX_MS : delay_ms + needed_part_ms(t->spec, answer);
     t->keep->late_until_ms = most(t->keep->late_until_ms, step_ms + limit_ms);
 }
 
