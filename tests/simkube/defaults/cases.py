@@ -144,6 +144,13 @@ def test_a_denied_load_test_hides_no_bad_value():
     assert tester.runs() == ""
 
 
+def test_a_denied_gate_counts_as_down():
+    LoadTester(plain(), "keeper", values={"cmd": {"namespaceRegexp": "^keeper$"}})
+    app = App(plain(), "guest", webhooks=[hook("http://flagger-loadtester.keeper/gate/check", "confirm-rollout")]).deploy()
+    until(lambda: "cmd.namespaceRegexp" in app.held().get("message", ""))
+    assert app.held()["reason"] == "GateDown"
+
+
 def test_a_denied_event_webhook_is_reported():
     tester = LoadTester(plain(), "listener")
     app = App(plain(), "speaker", webhooks=[hook("http://flagger-loadtester.listener/", "event", TEST)]).deploy()
