@@ -77,10 +77,11 @@ static const char *read_key(struct arena *arena, struct kube_client *kube, const
         return key;
     /* A missing Secret and another kind of Secret get one text, so that it reveals no names. */
     if (error.reason == KUBE_OK || error.reason == KUBE_NOT_FOUND)
-        *reterr = arena_printf(arena,
-                               "the load tester's key is not in the Secret %s of this cluster; if "
-                               "it runs in another cluster, give it a token",
-                               secret);
+        *reterr =
+            arena_printf(arena,
+                         "the load tester's key is not in the Secret %s of this cluster; apply "
+                         "its chart again, or give it a token if it runs in another cluster",
+                         secret);
     else if (error.reason == KUBE_FORBIDDEN)
         *reterr = arena_printf(arena,
                                "signing for the load tester needs permission to get the Secret %s; "

@@ -38,6 +38,7 @@ static const char *key_file;
 static _Atomic int64_t tester_time_s;
 static struct {
     int status, requests;
+    int failures; /* the first requests get 500 */
     const char *body;
 } api;
 
@@ -51,7 +52,8 @@ static int answer_as_api(void *self, const struct http_request *req, struct http
 {
     (void)self;
     ck_assert_str_eq(req->url, "http://api/api/v1/namespaces/shop/secrets/key");
-    api.requests++;
+    if (api.requests++ < api.failures)
+        return http_response_fill(ret, 500, NULL, 0, "{}", 2);
     return http_response_fill(ret, api.status, NULL, 0, api.body, strlen(api.body));
 }
 
@@ -75,7 +77,7 @@ static void setup(void)
     config = kube_config_plain("http://api", NULL);
     kube = kube_client_new(config, &api_client, clock_real(), &(struct kube_client_options){0});
     api.status = 200;
-    api.requests = 0;
+    api.requests = api.failures = 0;
     api.body = SECRET(LABEL, KEY_IN_BASE64);
     tester_time_s = NOW_S;
     tester = NULL;
@@ -295,11 +297,66 @@ START_TEST(a_new_key_counts_at_once)
 {
     start_with_key();
     write_key(KEY "x");
-    expect_denial(call("/", TASK("shop")), "the signature is wrong");
+    expect_denial(call("/", TASK("shop")), "If its key is new, wait");
     ck_assert_int_eq(send_signed("POST", "/", TASK("shop"), sign_task(KEY "x")), 200);
     write_key("");
     expect_denial(call("/", TASK("shop")), "cannot read its --key-file");
     ck_assert_int_eq(send_signed("POST", "/", TASK("shop"), sign_task("")), 401);
+}
+END_TEST
+
+static void skip_pause(void *self, int64_t ms)
+{
+    (void)self;
+    (void)ms;
+}
+
+/* Call the task of the namespace shop at this server, with retries that do not wait. */
+static struct hook_answer call_with_retries(const struct server *at, int64_t retries)
+{
+    const struct hook_call call = {.url =
+                                       arena_printf(arena, "http://127.0.0.1:%u/", server_port(at)),
+                                   .timeout = "10m",
+                                   .retries = retries,
+                                   .body = TASK("shop"),
+                                   .body_len = strlen(TASK("shop")),
+                                   .kube = kube};
+    struct clock clock = *clock_real();
+    struct hook_answer answer;
+
+    clock.sleep_ms = skip_pause;
+    hook_perform(&call, web, &clock, arena, &answer);
+    return answer;
+}
+
+START_TEST(retries_outlast_a_key_that_cannot_be_read)
+{
+    start_with_key();
+    api.failures = 4;
+    expect_denial(call_with_retries(server, 1), "cannot read the load tester's key");
+    ck_assert(call_with_retries(server, 9).ok);
+    ck_assert_int_eq(api.requests, 5);
+}
+END_TEST
+
+static void redirect(void *location, struct server_call *c)
+{
+    call_add_header(c, "Location", location);
+    call_answer(c, 307, "text/plain", "", 0);
+}
+
+START_TEST(behind_a_redirect_the_denial_asks_for_the_final_url)
+{
+    struct server_options listen = {.address = "127.0.0.1", .handler = redirect};
+    struct server *front;
+    char location[64];
+
+    start_with_key();
+    snprintf(location, sizeof location, "http://127.0.0.1:%u/", server_port(server));
+    listen.ctx = location;
+    ck_assert_int_eq(server_start_thread(&listen, &front), 0);
+    expect_denial(call_with_retries(front, 0), "If the URL redirects, write the final one");
+    server_stop(front);
 }
 END_TEST
 
@@ -325,6 +382,8 @@ static const struct test tests[] = {
     TEST_EACH(without_the_key_the_call_is_denied, secrets),
     TEST_EACH(a_server_cannot_name_another_path_of_the_api, bad_names),
     TEST(a_new_key_counts_at_once),
+    TEST(retries_outlast_a_key_that_cannot_be_read),
+    TEST(behind_a_redirect_the_denial_asks_for_the_final_url),
     TEST(a_token_takes_the_place_of_the_key),
 };
 
