@@ -1,5 +1,5 @@
 # Contour counts a failed gRPC call as a success, and no other check would see it.
-title: "counted-requests: a gRPC service without a check for errors releases only in an emergency"
+title: a gRPC service without a check for errors releases only in an emergency
 canary:
   provider: contour
   service: {port: 80, appProtocol: grpc}
