@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Behind Istio's and Linkerd's sidecars, a first Canary names their series, and so sees the first errors of a new pod.
+# Behind Istio's and Linkerd's sidecars, a first Canary has the built-in metrics, which see the first errors of a new pod.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/serve_past.sh
@@ -11,11 +11,10 @@ istio() { echo "istio_requests_total{reporter=\"${4:-destination}\",destination_
 linkerd() { echo "response_total{namespace=\"$1\",deployment=\"web\",instance=\"a\",pod=\"web-1\",direction=\"${4:-inbound}\",tls=\"true\",$2} $3"; }
 {
     {
-        for kind in http grpc not-found cancelled first; do istio $kind 'response_code="200"' 90; done
+        for kind in http grpc not-found first; do istio $kind 'response_code="200"' 90; done
         istio http 'response_code="503"' 10
         istio grpc 'response_code="200",grpc_response_status="14"' 10
         istio not-found 'response_code="404"' 10
-        istio cancelled 'response_code="0"' 10
         istio ambient 'response_code="200"' 90 waypoint && istio ambient 'response_code="503"' 10 waypoint
         for kind in http grpc probed outbound first; do linkerd $kind 'classification="success"' 90; done
         linkerd http 'classification="failure",status_code="503"' 10
@@ -38,47 +37,40 @@ with_istio='labels: {app: web, sidecar.istio.io/inject: "true"}'
 # shellcheck disable=SC2034 # the cases read it by its name
 with_linkerd='labels: {app: web}, annotations: {linkerd.io/inject: enabled}'
 init() { exits 0 "$coalmine" init app.yaml --name web "$@" && cp "$out" canary.yaml; }
-named_series() { sed -n '/coalmine.dev\/series:/ { n; s/ //gp }' canary.yaml; }
-drop_series() { sed -i '/coalmine.dev\/series:/,+1d' canary.yaml; }
 success() {
     "$coalmine" metric --canary canary.yaml --prometheus "http://$address" --at "$(date -u -d "@$now" +%FT%TZ)" -o json >"$out" || true
     jq -rs '.[0].value | if . then round else . end' "$out"
 }
-caught() { "$coalmine" sweep -o json canary.yaml app.yaml --rps 5 --errors 5% --runs 2000 | jq '.cells[0].rollback.p * 100 | floor'; }
+caught() { "$coalmine" sweep -o json canary.yaml app.yaml --rps 5 --errors 5% --runs 2000 "$@" | jq '.cells[0].rollback.p * 100 | floor'; }
 
-test_the_series_count_every_failure_of_the_built_in_query() {
-    local provider kind path named built_in pods
-    while read -r provider kind path named built_in; do
+test_the_built_in_query_counts_every_failure() {
+    local provider kind path value pods
+    while read -r provider kind path value; do
         pods=with_$provider
         NS=$kind app "${!pods}" "$path"
         init --provider "$provider"
-        equals "$provider $kind $(success)" "$provider $kind $named"
-        drop_series
-        equals "$provider $kind built-in $(success)" "$provider $kind built-in $built_in"
+        ! grep -q coalmine.dev/series canary.yaml || fail 'it names series'
+        does_not_say 'first errors'
+        equals "$provider $kind $(success)" "$provider $kind $value"
     done <<'END'
-istio   http      /healthz  90  90
-istio   grpc      /healthz  90  90
-istio   not-found /healthz  100 100
-istio   cancelled /healthz  100 100
-istio   first     /healthz  90  100
-linkerd http      /healthz  90  90
-linkerd grpc      /healthz  90  90
-linkerd outbound  /healthz  100 100
-linkerd probed    /         90  90
-linkerd probed    /products 90  90
-linkerd first     /healthz  90  100
+istio   http      /healthz  90
+istio   grpc      /healthz  90
+istio   not-found /healthz  100
+istio   ambient   /healthz  90
+istio   first     /healthz  90
+linkerd http      /healthz  90
+linkerd grpc      /healthz  90
+linkerd outbound  /healthz  100
+linkerd probed    /         90
+linkerd probed    /products 90
+linkerd first     /healthz  90
 END
 }
 
-test_a_quiet_service_with_ten_pods_stops_more_bad_releases() {
+test_a_quiet_service_with_ten_pods_stops_more_bad_releases_than_with_rate() {
     app "$with_istio" && init
-    equals "$(named_series)" istio
-    says 'p99 under 500ms'
-    does_not_say 'cancels'
-    does_not_say 'first errors'
     [ "$(caught)" -ge 99 ]
-    drop_series
-    [ "$(caught)" -le 88 ]
+    [ "$(caught --comply counted-requests)" -le 88 ]
 }
 
 test_only_a_query_that_is_written_out_fails_every_cancelled_request() {
@@ -92,53 +84,25 @@ test_what_it_writes_passes_check_and_test() {
     for provider in istio linkerd; do
         pods=with_$provider
         app "${!pods}"
-        for queries in '' --queries; do
-            init --provider $provider $queries
-            grep -q 'thresholdRange: {max: 500}' canary.yaml
-            ! grep -q ' rate(istio' canary.yaml || fail 'a query has rate()'
-            exits 0 "$coalmine" check --fail-on warning canary.yaml
-            exits 0 "$coalmine" test canary.yaml
-        done
-    done
-}
-
-test_a_waypoint_keeps_the_built_in_query() {
-    NS=ambient app 'labels: {app: web, sidecar.istio.io/inject: "true", istio.io/dataplane-mode: ambient}' && init
-    equals "$(named_series)" ''
-    says 'first errors of each new series'
-    equals "$(success)" 90
-}
-
-test_an_operator_with_flaggers_profile_gets_no_annotation() {
-    app "$with_istio"
-    for args in --profile=flagger-1.44 '-profile, flagger-1.44'; do
-        echo "{apiVersion: apps/v1, kind: Deployment, metadata: {name: coalmine, namespace: coalmine}, spec: {selector: {matchLabels: {app: coalmine}},
-          template: {metadata: {labels: {app: coalmine}}, spec: {containers: [{name: coalmine, image: 'coalmine:1', args: [operator, $args]}]}}}}" >operator.yaml
-        init operator.yaml
-        says 'first errors of each new series'
+        init --provider $provider
+        grep -q 'thresholdRange: {max: 500}' canary.yaml
+        exits 0 "$coalmine" check --fail-on warning canary.yaml
+        exits 0 "$coalmine" test canary.yaml
+        exits 0 "$coalmine" test --profile flagger-1.44 canary.yaml
+        init --provider $provider --queries
+        ! grep -q ' rate(istio' canary.yaml || fail 'a query has rate()'
+        exits 0 "$coalmine" check --fail-on warning canary.yaml
         exits 0 "$coalmine" test --profile flagger-1.44 canary.yaml
     done
-    init operator.yaml --queries
-    does_not_say 'first errors'
-    exits 0 "$coalmine" test --profile flagger-1.44 canary.yaml
 }
 
-test_other_proxies_say_what_rate_misses() {
-    app 'labels: {app: web, kuma.io/sidecar-injection: enabled}' && init
-    equals "$(named_series)" ''
-    says 'the first errors of each new series, which rate() never sees'
-}
-
-test_a_refit_neither_adds_nor_removes_it() {
+test_a_refit_neither_adds_nor_removes_named_series() {
     app "$with_istio" && init
-    cp canary.yaml named.yaml && drop_series && cp canary.yaml built-in.yaml
-    sed '/^    metrics:/,$d' built-in.yaml >without-metrics.yaml
+    cp canary.yaml built-in.yaml
+    sed 's|^  annotations:$|&\n    coalmine.dev/series: istio|' built-in.yaml >named.yaml
+    grep -q coalmine.dev/series named.yaml
     init named.yaml && cmp canary.yaml named.yaml
     init built-in.yaml && cmp canary.yaml built-in.yaml
-    init without-metrics.yaml
-    grep -q request-success-rate canary.yaml
-    equals "$(named_series)" ''
-    says 'first errors of each new series'
 }
 
 run_cases

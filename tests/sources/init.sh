@@ -134,7 +134,7 @@ init caddy && says 'probes may count as requests' && says 'no failure was ever c
 PROBE=/ init express && says 'a probe asks for /'
 init istio && measures success-rate 97.99 98.01
 init linkerd && measures success-rate 97.99 98.01
-init store && measures success-rate 97.99 98.01 && says 'interval: 1m  # between' && says '        interval: 2m' # three scrapes
+init store && measures success-rate 97.99 98.01 && says 'interval: 1m  # between' && never_says 'interval: 2m' # a count needs no three scrapes
 init mailer && says jobs_processed_total && measures success-rate 97.99 98.01 && never_says 'count as requests'
 init office && says '100.00% succeeded'
 init old-otel && measures duration 39.9 40.1

@@ -53,7 +53,8 @@ for way in '' --in-place; do
     for service in small:0.5 medium:5 busy:50; do
         rps=${service#*:}
         init "${service%:*}" ${way:+"$way"}
-        says 'req/s;' && says 'gather=100' && says 'quick-revert: 24h'
+        says 'req/s;' && says 'quick-revert: 24h'
+        [ "$(grep -c 'success-rate: threshold gather=100' "$dir/canary.yaml")" = "$([ "$rps" = 0.5 ] && echo 1 || echo 0)" ] || fail "$name $way: only the small service needs gather"
         sweeps "$rps" 0.001 ".stopped <= 0.02 and .minutes <= 30 and (.minutes - $(usual_minutes) | fabs) <= 2"
         sweeps "$rps" 0.05 '.stopped >= 0.95'
         "$coalmine" audit "$dir/canary.yaml" "$dir/app.yaml" --prometheus "$address" --history "$dir/$name$way.db" --since 1d "${until[@]}" --runs 500 \

@@ -77,7 +77,7 @@ END
     "$coalmine" check --fail-on warning canary.yaml
 }
 bound_of() { # METRIC
-    grep -A3 -- "- name: $1\$" canary.yaml | sed -n 's/.*{max: \([0-9]*\)}.*/\1/p'
+    grep -A1 -- "- name: $1\$" canary.yaml | sed -n 's/.*{max: \([0-9]*\)}.*/\1/p'
 }
 sweeps() { # CONDITION OPTION...
     "$coalmine" sweep canary.yaml app.yaml --runs 200 -o json "${@:2}" | jq -e ".cells[0] | if $1 then true else debug | false end"
@@ -247,7 +247,7 @@ test_an_incident_that_only_the_mean_shows_is_replayed_and_saved() {
 test_a_history_without_the_mean_says_what_refresh_adds() {
     init batches pods
     sed -i "/name: request-mean-duration/,+1s/{max: [0-9]*}/{max: 10}/" canary.yaml
-    sed '/judge.request-mean-duration/d; /name: request-mean-duration/,+2d' canary.yaml >older.yaml
+    sed '/judge.request-mean-duration/d; /name: request-mean-duration/,+1d' canary.yaml >older.yaml
     exits 0 "$coalmine" audit older.yaml app.yaml "${server_options[@]}" --since 2d "${until[@]}" --runs 100
     audits '.falseRollbacks.p == 0 and (.notModelled | tostring | contains("--refresh"))' --history history.db
     audits '.falseRollbacks.p == 1' "${server_options[@]}" --since 2d "${until[@]}" --refresh

@@ -134,8 +134,12 @@ test_a_canary_from_flagger_gets_no_number_of_pods_and_no_forecast() {
     does_not_say coalmine.dev/replicas
     equals "$(grep -cE '^  (mode|stops|duration) ' "$err")" 0
     sed -i 's/interval: 1m/interval: 10s/' deploy/canary.yaml
-    init 1 routes
-    says 'before its pods are scraped twice'
+    init 0 routes
+    does_not_say 'gather=' # nor a metric whose windows would overlap without it
+    does_not_say request-mean-duration
+    sed -i 's/name: web}, spec/name: web, annotations: {coalmine.dev\/judge.request-success-rate: threshold min-samples=5}}, spec/' deploy/canary.yaml
+    init 1 routes --queries
+    says 'before its pods are scraped'
     says 'Run `coalmine test`'
 }
 test_a_lower_percentile_is_looser() {

@@ -16,7 +16,5 @@ void analysis_add_durations(const struct app *app, struct strbuf *out);
 /* Append the rows on what the metrics stop and miss, and on the data behind their bounds. */
 void analysis_add_first_summary(const struct app *app, struct strbuf *out);
 void analysis_add_refit_summary(const struct app *app, struct strbuf *out);
-/* If the success rate misses a new series' first errors, append a line that begins with `label`. */
-void analysis_add_first_errors(const struct app *app, const char *label, struct strbuf *out);
 
 #endif

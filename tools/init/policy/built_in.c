@@ -72,10 +72,9 @@ void built_in_name_sidecar(struct app *app)
 {
     struct judging *j = &app->judging;
     const enum proxy sidecar = sidecar_of(app);
-    const bool refuses_series =
-        text_is(app_operator_option(app, "profile"), "flagger-1.44") && !app->wishes->queries;
 
-    if (j->metrics != METRICS_BUILT_IN || sidecar == PROXY_NONE || app->former || refuses_series)
+    if (j->metrics != METRICS_BUILT_IN || sidecar == PROXY_NONE || app->former ||
+        !app->wishes->queries)
         return;
     j->metrics = METRICS_QUERIES;
     j->requests = series_as_written(app, requests_of_proxy(sidecar));

@@ -7,8 +7,8 @@
 /* Choose the bound of request-duration: the first edge of the provider's buckets from 500 ms on. */
 double built_in_bound_ms(const char *provider);
 /*
- * If a first Canary would read a sidecar through the built-in metrics, let it name that sidecar's
- * series instead. The built-in queries use rate(), which misses the first errors of each new pod.
+ * With --queries, let a first Canary count a sidecar's series in place of the built-in metrics.
+ * Under Flagger those use rate(), which misses the first errors of each new pod.
  */
 void built_in_name_sidecar(struct app *app);
 

@@ -36,11 +36,11 @@ ms_t forecast_ticks_ms(const struct app *app, const struct analysis *a, double r
 /* Return the most that the probes' delay and minReadySeconds add, in whole minutes. */
 ms_t forecast_pods_ms(const struct app *app, const struct analysis *a);
 /* Count the checks of one warm-up, in which high latency is no failure. 0 = no warm-up. */
-int forecast_warm_up_checks(const struct app *app, const struct analysis *a);
+int forecast_warm_up_checks(const struct app *app);
 /* How often a release warms up: once, or at each step that starts new pods. */
 int forecast_warm_ups(const struct app *app, const struct analysis *a);
 /* The time that one warm-up can delay a step. */
-ms_t forecast_warm_up_ms(const struct app *app, const struct analysis *a);
+ms_t forecast_warm_up_ms(const struct app *app);
 /*
  * Estimate the longest time that a release can take. Each warm-up is used up, each verdict and both
  * waits for pods end just before their limits, and two checks fail.
@@ -88,6 +88,8 @@ struct risk {
     double least, most;
 };
 struct risk forecast_risk(const struct app *app, const struct analysis *a, struct version v);
+/* The same for a version that has only errors. Without `gather`, its releases are simulated. */
+struct risk forecast_risk_of_errors(const struct app *app, const struct analysis *a, double errors);
 /*
  * Estimate the chance of a rollback for errors alone. `more_errors` is the share of real requests
  * that the version fails in addition, at the usual traffic.

@@ -10,8 +10,12 @@
 #include "adapters/metrics/promql/query_window.h"
 #include "adapters/router/features.h"
 #include "adapters/router/service_fields.h"
+#include "engine/least.h"
 #include "engine/num.h"
+#include "engine/pace.h"
 #include "tools/init/command.h"
+#include "tools/init/policy/default_rules.h"
+#include "tools/init/policy/forecast.h"
 #include "tools/init/series/series_words.h"
 
 #define PREFIX "coalmine.dev/"
@@ -203,12 +207,15 @@ static bool gathers_requests(const struct refit *r, const cJSON *canary)
 
 bool refit_may_check_too_early(const struct refit *r)
 {
-    const int64_t interval_ms = query_span_ms(json_text(analysis_of(r->canary), "interval"));
-    const int64_t two_scrapes_ms = query_span_ms(r->app->judging.window) * 2 / 3;
+    const struct judging *j = &r->app->judging;
+    const ms_t interval_ms = query_span_ms(json_text(analysis_of(r->canary), "interval"));
+    const ms_t needed_ms = query_span_ms(j->interval);
+    const bool is_native = j->requests.is_native || j->requests.duration_is_native;
+    /* A rate needs two of the three scrapes in its window, and a count one of two. */
+    const ms_t first_value_ms = is_native ? needed_ms * 2 / 3 : needed_ms / 2;
 
     return gathers_requests(r, r->canary) && !gathers_requests(r, r->old) && interval_ms > 0 &&
-           interval_ms < two_scrapes_ms &&
-           interval_ms * r->app->former_spec.analysis.threshold < two_scrapes_ms;
+           interval_ms * most(r->app->former_spec.analysis.threshold, 1) < first_value_ms;
 }
 
 /*
@@ -252,6 +259,50 @@ static void refit_metric(cJSON *metric, const cJSON *draft)
 }
 
 /*
+ * Could `init` have written this Canary's steps? It uses only the weights 10, 25 and 50, ends with
+ * 50, and sets coalmine.dev/step-lengths only for a single step.
+ */
+static bool has_steps_of_init(const cJSON *canary)
+{
+    static const char *const lengths[] = {"50=2m", "50=4m", "50=10m", NULL};
+    const cJSON *steps = json_get(analysis_of(canary), "stepWeights"), *step;
+    const char *length = json_str(annotations_of(canary), PREFIX "step-lengths");
+    int64_t weight = 0;
+
+    cJSON_ArrayForEach(step, steps)
+    {
+        if (!json_as_int(step, &weight) || (weight != 10 && weight != 25 && weight != 50))
+            return false;
+    }
+    return weight == 50 && (!length || (json_count(steps) == 1 && is_one_of(length, lengths)));
+}
+
+/*
+ * May the refit add a metric that neither gathers nor has the default verdict? Plain bounds need
+ * enough requests in each window of the first step, and windows that do not overlap.
+ */
+static bool suits_plain_bounds(const struct refit *r)
+{
+    const struct judging *j = &r->app->judging;
+    const struct spec *old = &r->app->former_spec;
+    const ms_t window_ms = query_span_ms(j->interval);
+    const double requests =
+        has_steps_of_init(r->old) || !pace_has_weights(old)
+            ? (double)forecast_requests(r->app, &r->app->analysis)
+            : j->traffic.quiet * pace_next_weight(old, 0) / 100 * (double)window_ms / 1000;
+
+    return requests >= PLAIN_REQUESTS_LEAST && old->analysis.interval_ms >= least(window_ms, MINUTE_MS);
+}
+
+static bool may_add(const struct refit *r, enum role role)
+{
+    const struct analysis *a = &r->app->analysis;
+
+    return role == SUCCESS_RATE || role == DURATION || !a->is_fitted || a->gather > 0 ||
+           suits_plain_bounds(r);
+}
+
+/*
  * Add, update or remove one of the metrics that init writes, such as the success rate. `role` says
  * which. Returns true if the Canary has that metric and this function leaves it alone.
  */
@@ -264,6 +315,8 @@ static bool refit_role(struct refit *r, enum role role)
 
     if ((r->skipped & SKIP(role)) || (namesake && namesake != metric)) /* a person's own query */
         return metric != NULL;
+    if (!metric && !may_add(r, role))
+        return false;
     if (draft) {
         refit_judges(r, metric, draft);
         r->has_new_duration |= role == DURATION && r->app->judging.tried;
@@ -326,25 +379,6 @@ static void refit_all_metrics(struct refit *r)
 }
 
 /* ---- steps, mode and references ---- */
-
-/*
- * Could `init` have written this Canary's steps? It uses only the weights 10, 25 and 50, ends with
- * 50, and sets coalmine.dev/step-lengths only for a single step.
- */
-static bool has_steps_of_init(const cJSON *canary)
-{
-    static const char *const lengths[] = {"50=2m", "50=4m", "50=10m", NULL};
-    const cJSON *steps = json_get(analysis_of(canary), "stepWeights"), *step;
-    const char *length = json_str(annotations_of(canary), PREFIX "step-lengths");
-    int64_t weight = 0;
-
-    cJSON_ArrayForEach(step, steps)
-    {
-        if (!json_as_int(step, &weight) || (weight != 10 && weight != 25 && weight != 50))
-            return false;
-    }
-    return weight == 50 && (!length || (json_count(steps) == 1 && is_one_of(length, lengths)));
-}
 
 static void refit_steps(struct refit *r)
 {
@@ -423,7 +457,7 @@ static void refit_parts(struct refit *r)
 
     if (changes_mode(r))
         change_mode(r);
-    if (changes_mode(r) || (r->app->analysis.gather > 0 && !may_have_other_weights(r)))
+    if (changes_mode(r) || (r->app->analysis.is_fitted && !may_have_other_weights(r)))
         refit_steps(r);
     /* Bounds that were not measured replace none. */
     if (is_first || j->tried || (r->app->wishes->prometheus && j->metrics == METRICS_NONE))

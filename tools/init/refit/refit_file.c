@@ -385,9 +385,9 @@ static void report(const struct file *f, struct result *result)
         strbuf_addf(
             &result->warnings,
             "warning: with the new `gather`, a healthy release may use up its failed checks "
-            "before its pods are scraped twice; raise `interval` or `threshold`, so that "
+            "before its pods are scraped; raise `interval` or `threshold`, so that "
             "those checks take at least %s\n",
-            r->app->judging.window);
+            r->app->judging.interval);
     if (f->changes.len > 0)
         strbuf_adds(&result->changes, "Run `coalmine test` on it before you deploy it.\n");
     if (r->without_data.len > 0)
