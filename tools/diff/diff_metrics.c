@@ -6,6 +6,7 @@
 #include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/metrics/queries/builtin.h"
+#include "engine/counted.h"
 #include "engine/judge.h"
 #include "tools/prove/policy.h"
 #include "tools/whatif/usual.h"
@@ -240,6 +241,12 @@ const struct metric_spec *metrics_find_removed(const struct whatif_setup *before
             return &was->metrics[i];
     }
     return NULL;
+}
+
+bool metrics_replace_gather(const struct whatif_setup *before, const struct whatif_setup *after)
+{
+    return spec_gather_checks(&before->source.canary.spec) > 0 &&
+           counted_is_used(&after->source.canary.spec);
 }
 
 static bool has_same_test(const struct judge_spec *a, const struct judge_spec *b)

@@ -52,5 +52,7 @@ const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *bef
  */
 const struct metric_spec *metrics_find_changed_query(const struct whatif_setup *before,
                                                      const struct whatif_setup *after);
+/* Check whether the edit removes `gather`, so that the rules of engine/counted.h take its place. */
+bool metrics_replace_gather(const struct whatif_setup *before, const struct whatif_setup *after);
 
 #endif

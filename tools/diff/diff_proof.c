@@ -5,6 +5,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/words.h"
+#include "adapters/manifest/counted_metrics.h"
 #include "tools/diff/diff_metrics.h"
 #include "tools/diff/diff_pair.h"
 #include "tools/prove/policy.h"
@@ -68,6 +69,29 @@ static void match_metrics(const struct diff_pair *p, struct analysis_spec *was)
 }
 
 /*
+ * Take `gather` from the old policy if the new one has the default rules in its place. Those take
+ * steps on few requests by design, so the simulation shows whether the traffic is enough for them.
+ */
+static void drop_replaced_gather(const struct diff_pair *p, struct spec *was)
+{
+    const uint32_t count = was->analysis.metric_count;
+    struct metric_spec *metrics;
+
+    if (!metrics_replace_gather(&p->a.setup, &p->b.setup))
+        return;
+    metrics = or_abort(arena_alloc(p->b.setup.arena, count * sizeof *metrics));
+    for (uint32_t i = 0; i < count; i++) {
+        metrics[i] = was->analysis.metrics[i];
+        if (metrics[i].judge.max_wait_ms > 0) {
+            metrics[i].judge.min_samples = 0;
+            metrics[i].judge.max_wait_ms = 0;
+        }
+    }
+    was->analysis.metrics = metrics;
+    counted_metrics_choose(was);
+}
+
+/*
  * Let `is` only observe the metrics that the old policy only observes, as it does a repaired one.
  * Such a metric can delay a release, which the prover would call worse before a bake time.
  */
@@ -103,6 +127,7 @@ void exposure_compare(const struct diff_pair *p, struct exposure_side before,
     was.pods = is.pods;
     drop_removed_load(p->b.setup.arena, &was, &is);
     match_metrics(p, &was.analysis);
+    drop_replaced_gather(p, &was);
     if (p->has_repair)
         observe_same_metrics(p, &is.analysis);
     canaries_compare(&new_canary, &old_canary, &options, &v);
