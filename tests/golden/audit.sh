@@ -111,7 +111,7 @@ sed 's/provider: istio/provider: kubernetes/; s/^  name: cart/&\n  annotations: 
 stops_with() { # REPLICAS
     echo "{apiVersion: apps/v1, kind: Deployment, metadata: {name: cart, namespace: prod}, spec: {replicas: $1, selector: {matchLabels: {app: cart}},
         template: {metadata: {labels: {app: cart}}, spec: {containers: [{name: cart, image: cart}]}}}}" >deployment.yaml
-    "$coalmine" audit pods.yaml deployment.yaml --rps 0.1 --since 1d --runs 200 --max-false-rollbacks 100% --catch 100%@0% -o json | jq '.canaries[0].falseRollbacks.p'
+    "$coalmine" audit pods.yaml deployment.yaml --comply counted-requests --rps 0.1 --since 1d --runs 200 --max-false-rollbacks 100% --catch 100%@0% -o json | jq '.canaries[0].falseRollbacks.p'
 }
 jq -ne "$(stops_with 2) < 0.75 * $(stops_with 50)" >/dev/null || fail 'the number of pods does not count'
 

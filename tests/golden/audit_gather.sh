@@ -28,9 +28,17 @@ END
 audit() { "$coalmine" audit canary.yaml --since 3d --runs 400 "$@"; }
 advice_holds() { jq -e ".canaries[0] | $1" "$out"; }
 
-test_one_request_a_second_meets_the_budget_in_time() {
+test_the_default_verdict_stays_while_it_can_meet_the_budget() {
     canary 'stepWeight: 10'
     exits 0 audit --rps 1 -o json
+    advice_holds '.fine and .advice == null'
+    exits 0 audit --rps 0.5 -o json
+    advice_holds '.advice | .falseRollbacks <= 0.02 and .caught >= 0.95 and (.set | keys | all(startswith("judge.") | not))'
+}
+
+test_with_plain_bounds_gather_meets_the_budget_in_time() {
+    canary 'stepWeight: 10'
+    exits 0 audit --rps 1 --comply counted-requests -o json
     advice_holds '.advice | .falseRollbacks <= 0.02 and .caught >= 0.95 and .promotedSeconds <= 1800'
     advice_holds '.advice.set | ."judge.request-duration" == ."judge.request-success-rate" and (."judge.request-duration" | test("gather=.* max-wait="))'
 }
@@ -60,11 +68,11 @@ test_users_of_flagger_get_no_annotation() {
 test_tune_writes_it_with_a_shorter_list_of_steps() {
     canary 'stepWeights: [1, 2, 50]'
     sed -i 's/name: web/name: login/; s/namespace: shop/namespace: prod/; /maxWeight/d' canary.yaml # its generated past is quiet
-    exits 1 audit --generate --db past.db --catch 5%
-    exits 0 "$coalmine" tune canary.yaml --history past.db --runs 400 --max-false-rollbacks 2% --write
+    exits 1 audit --generate --db past.db --catch 5% --comply counted-requests
+    exits 0 "$coalmine" tune canary.yaml --history past.db --runs 400 --max-false-rollbacks 2% --write --comply counted-requests
     says 'stepWeights: [25, 50]'
     exits 0 "$coalmine" check --fail-on warning canary.yaml
-    exits 0 "$coalmine" audit canary.yaml --runs 400 --history past.db --catch 5%
+    exits 0 "$coalmine" audit canary.yaml --runs 400 --history past.db --catch 5% --comply counted-requests
 }
 
 run_cases
