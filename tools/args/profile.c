@@ -38,8 +38,11 @@ static bool unknown_name(const struct args *a, const char *option, const char *n
     return false;
 }
 
-/* `known`: how many deviations of the table the verb takes, all or those of decisions. */
-static bool read_options(const struct args *a, unsigned known, struct deviations *set)
+/*
+ * Apply the options to `set`. `known` is how many deviations of the table the verb takes, all or
+ * those of decisions. Returns the index of the first option with another name, or their count.
+ */
+static size_t apply_options(const struct args *a, unsigned known, struct deviations *set)
 {
     const char *profile = args_get(a, "profile", NULL);
 
@@ -53,10 +56,26 @@ static bool read_options(const struct args *a, unsigned known, struct deviations
         if (!deviate && strcmp(option, "comply") != 0)
             continue;
         if (!deviation_find(name, &d) || d >= known)
-            return unknown_name(a, option, name, known);
+            return i;
         *set = deviate ? deviations_with(*set, d) : deviations_without(*set, d);
     }
-    return true;
+    return a->option_count;
+}
+
+static bool read_options(const struct args *a, unsigned known, struct deviations *set)
+{
+    const size_t i = apply_options(a, known, set);
+
+    return i == a->option_count ||
+           unknown_name(a, a->options[i].option->name, a->options[i].value, known);
+}
+
+bool profile_has(const struct args *a, enum deviation d)
+{
+    struct deviations set = PROFILE_DEFAULT;
+
+    (void)apply_options(a, DEVIATION_COUNT, &set);
+    return deviations_have(&set, d);
 }
 
 bool profile_of(const struct args *a, struct deviations base, struct deviations *ret_deviations,

@@ -28,7 +28,10 @@ bool profile_of(const struct args *a, struct deviations base, struct deviations 
                 const char **ret_name);
 /* Is one of the options there? */
 bool profile_is_given(const struct args *a);
-/* The same for verbs that make objects of a cluster: they take the names of all deviations. */
+/* Do the options leave the deviation `d` on? Reports nothing, because profile_of() does that. */
+bool profile_has(const struct args *a, enum deviation d);
+/* As profile_of(), for verbs that make objects of a cluster: they take the names of all deviations.
+ */
 bool profile_of_cluster(const struct args *a, struct deviations *ret_deviations);
 /* "default", "flagger-1.44" or "custom". */
 const char *profile_name(struct deviations deviations);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "tools/args/profile.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/check_cluster.h"
 #include "tools/files/scenario_inputs.h"
@@ -187,6 +188,7 @@ static bool read_options(const struct args *args, struct check_options *o)
     o->default_ns = args_get(args, "namespace", NULL);
     o->cluster_ns = from_cluster(args) ? o->default_ns : NULL;
     o->copies_nothing = strcmp(args_get(args, "profile", "default"), "default") != 0;
+    o->keeps_rates = !profile_has(args, DEV_COUNTED_REQUESTS);
     o->argo = args_has(args, "argo");
     if (o->argo && from_cluster(args)) {
         usage_error(args, "--argo reads files: pipe in 'kubectl get rollouts,analysistemplates,"

@@ -56,6 +56,6 @@ void page_advise_on_misses(struct page *p, struct strbuf *out)
     strbuf_adds(out, has_weight ? "Only checks at or above --onset-weight see the fault, so add "
                                   "steps there. If there are enough, each"
                                 : "Each");
-    strbuf_adds(out, " check needs more requests: let it wait for them with the judge's word "
-                     "gather, or add a load test.");
+    strbuf_adds(out, " check needs more requests: check less often, add a load test, or let a very "
+                     "quiet service wait for them with the judge's word gather.");
 }

@@ -22,7 +22,9 @@ struct judging {
 
 static struct check *new_check(const struct judging *j)
 {
-    const struct check_options options = {.provider = j->s->source.options.mesh_provider};
+    const struct check_options options = {
+        .provider = j->s->source.options.mesh_provider,
+        .keeps_rates = !deviates(&j->s->source.canary.spec, COUNTED_REQUESTS)};
     struct check_config config = {0};
     struct check *c = check_new(&options);
 

@@ -100,6 +100,8 @@ static void read_canary(struct check *c, struct canary_view *v)
     v->provider_given = *given != 0;
     v->provider = v->provider_given ? given : default_provider(c, v);
     options.mesh_provider = v->provider;
+    if (check_options(c)->keeps_rates)
+        options.deviations = deviations_without(options.deviations, DEV_COUNTED_REQUESTS);
     diags_init(&v->unreadable, check_scratch(c));
     canary_read(check_scratch(c), &v->unreadable, &doc, &options, &v->said);
 }
