@@ -105,11 +105,11 @@ test_a_load_test_may_move_to_rollout() {
 
 test_the_headline_of_a_change_of_pace_names_fewer_caught_releases() {
     edit '' 's/threshold: 2/threshold: 5/'
-    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy
+    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy --comply counted-requests
     sed -i '/^<details>/,$d' "$out"
     says 'Worse:** at 20 req/s, a version with 5% errors is rolled back after'
     says 'Also, at 1 req/s, a bad release with 5% errors is rolled back in '
-    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy -o text
+    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy --comply counted-requests -o text
     grep -Eq '^1 req/s, 5% errors, bad +rolled back +[0-9.]+% +[0-9.]+%$' "$out" || fail 'the table lacks the changed rate'
     does_not_say '20 req/s, 0.1% errors'
     says '(the request rate and error rate are assumed)'
@@ -117,7 +117,7 @@ test_the_headline_of_a_change_of_pace_names_fewer_caught_releases() {
 
 test_a_worse_edit_also_names_more_caught_releases() {
     edit 's/threshold: 2/threshold: 5/' '/name: smoke/d; /webhooks:/d'
-    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy
+    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy --comply counted-requests
     marks_are ✗
     says 'Better: at 1 req/s, a bad release with 5% errors is rolled back in '
 }
@@ -237,7 +237,7 @@ test_a_missed_fault_comes_before_a_higher_cost() {
 
 test_a_version_that_is_mostly_promoted_has_no_time_to_rollback() {
     edit '' 's/threshold: 2/threshold: 15/'
-    compare 1 --rps 2 # an independent Monte Carlo stops 84% before, and 29% after
+    compare 1 --rps 2 --comply counted-requests # an independent Monte Carlo stops 84% before, and 29% after
     grep -E '^\| First traffic to rollback \| [0-9]+m \| \*\*mostly promoted\*\* \|$' "$out"
     says '| Rolled back with 5% errors |'
     does_not_say '| Failed requests'

@@ -141,7 +141,7 @@ test_one_more_step_is_worse_only_before_a_manual_gate() {
     edit 's/5, 50/&, 75/'
     marks ✓ 0
     edit 's/5, 50/&, 75/; s/^    interval: 1m/    interval: 55s/'
-    marks '?' 0 'New warning CM204'
+    marks ✓ 0
     edit 's/5, 50/&, 75/' "$(hook confirm-promotion)"
     marks ✗ 1 '75% of the traffic instead of 50%'
 }

@@ -240,7 +240,7 @@ test_the_canary_of_init_takes_as_long_as_init_says() {
 test_both_tables_of_diff_have_one_time_to_rollback() {
     write_folder app router 'replicas: 4' 5
     edit_canary app patient 's/threshold: 2/threshold: 20/'
-    exits 0 "$coalmine" diff app patient --runs 500 --rps 10 --errors 0.1%,2.5%
+    exits 0 "$coalmine" diff app patient --runs 500 --rps 10 --comply counted-requests --errors 0.1%,2.5%
     grep -qE '^\| First traffic to rollback \| [0-9ms]+ \| \*\*mostly promoted' "$out" || fail "$(cat "$out")"
     grep -qE '^\| 10 \| 2.5% \| bad .* → \*\*mostly promoted' "$out" || fail "$(cat "$out")"
 }

@@ -89,9 +89,9 @@ test_only_mirror_weight_of_the_requests_is_copied() {
     canary 'iterations: 5, mirror: true, mirrorWeight: 20'
     # An independent Monte Carlo loses 31% with exact windows, and 20% with the rate() of a new pod.
     for amplitude in 0 0.001; do # --diurnal draws the requests without tables
-        sweep --rps 8 --errors 0.5% --diurnal $amplitude --scrape-interval 0 -o json
+        sweep --rps 8 --errors 0.5% --diurnal $amplitude --comply counted-requests --scrape-interval 0 -o json
         holds '.cells[0].rollback.p | . > 0.26 and . < 0.36'
-        sweep --rps 8 --errors 0.5% --diurnal $amplitude -o json
+        sweep --rps 8 --errors 0.5% --diurnal $amplitude --comply counted-requests -o json
         holds '.cells[0].rollback.p | . > 0.15 and . < 0.25'
     done
     exits 0 "$coalmine" explain c.yaml
@@ -180,38 +180,38 @@ tune() { exits "$1" "$coalmine" tune c.yaml --rps 5 --errors 0.5% --runs 2000 "$
 test_tune_advises_only_what_holds_with_scrapes() {
     canary "iterations: 5, $(load '-z 1h -q 2 -c 1' pre-rollout)"
     behind_a_gateway
-    tune 1 --set analysis.threshold=5
+    tune 1 --comply counted-requests --set analysis.threshold=5
     tells 'only with exact windows'
-    tune 0 --set analysis.threshold=5,12 --give-up two-percent-errors --give-up slow-3x -o json
+    tune 0 --comply counted-requests --set analysis.threshold=5,12 --give-up two-percent-errors --give-up slow-3x -o json
     holds '.patch.spec.analysis.threshold == 12'
-    sweep --rps 5 --errors 0.5% --set analysis.threshold=12 --scrape-interval 15s --seed 2 -o json
+    sweep --comply counted-requests --rps 5 --errors 0.5% --set analysis.threshold=12 --scrape-interval 15s --seed 2 -o json
     holds '.cells[0].rollback.p <= 0.01'
 }
 test_scrapes_are_no_reason_to_lose_protection() {
     canary "iterations: 5, $(load '-z 10s -q 10 -c 2')"
-    tune 1 --set analysis.interval=15s,1m --set analysis.threshold=8
+    tune 1 --comply counted-requests --set analysis.interval=15s,1m --set analysis.threshold=8
     tells 'misses late-errors'
 }
 test_tune_confirms_that_nothing_must_change() {
     canary "iterations: 5, $(load '-z 1h -q 2 -c 1' pre-rollout)"
     behind_a_gateway
     sed -i 's/threshold: 3/threshold: 5/' c.yaml
-    tune 0
+    tune 0 --comply counted-requests
     tells 'The Canary misses the objective now: with a scrape every 15s'
     does_not_say 'change nothing'
-    tune 0 --load-rps 100
+    tune 0 --comply counted-requests --load-rps 100
     says 'change nothing'
     tells 'Also checked: with a scrape every 15s'
 }
 test_sweep_says_when_scrapes_change_its_figures() {
     canary "$steps"
     behind_a_gateway
-    sweep --rps 20 --errors 0.5% --scrape-interval 15s
+    sweep --comply counted-requests --rps 20 --errors 0.5% --scrape-interval 15s
     does_not_say 'With --scrape-interval'
     scraped="$(grep -o 'rolls back [0-9.]*%' "$out" | cut -d' ' -f3) false rollbacks"
-    sweep --rps 20 --errors 0.5%
+    sweep --comply counted-requests --rps 20 --errors 0.5%
     says "With --scrape-interval 15s, it has $scraped"
-    sweep --rps 500 --errors 0.1%
+    sweep --comply counted-requests --rps 500 --errors 0.1%
     does_not_say 'With --scrape-interval'
 }
 test_mutate_names_the_saved_errors_that_it_ignores() {

@@ -17,18 +17,24 @@ warns() { # 0 OR 1: the count of CM505
     equals "$(jq '[.findings[] | select(.id == "CM505")] | length' "$out")" "$1"
 }
 
+test_the_default_verdict_waits_for_the_load_of_the_first_check() {
+    blue_green "$steady"
+    exits 0 "$coalmine" test app.yaml
+    exits 1 "$coalmine" test --comply counted-requests app.yaml
+}
+
 test_a_load_of_an_interval_feeds_the_first_check() {
     local options
     for options in '-z 1m -q 10 -c 2' '-z 2m' '-z 10m -q 10 -c 2' '-n 1200 -q 10 -c 2'; do
         blue_green "$(hook pre-rollout "hey $options $to_canary"), $steady"
-        exits 0 "$coalmine" test app.yaml
+        exits 0 "$coalmine" test --comply counted-requests app.yaml
         warns 0
     done
 }
 
 test_a_sweep_then_loses_no_healthy_release() {
     blue_green "$(hook pre-rollout "hey -z 2m -q 10 -c 2 $to_canary" cmd), $steady"
-    exits 0 "$coalmine" sweep --runs 50 --rps 5 --errors 0 -o json app.yaml
+    exits 0 "$coalmine" sweep --comply counted-requests --runs 50 --rps 5 --errors 0 -o json app.yaml
     equals "$(jq -c '[.cells[].rollback.p]' "$out")" '[0]'
 }
 
@@ -38,14 +44,14 @@ test_any_other_load_does_not() {
         'hey -z 2m -q 10 -c 2 http://web-primary.shop/' 'hey -z 2m -q 10 -c 2 http://web.shop/' \
         'hey -z 2m -q 10 -c 2 http://web-canary.shop:81/' "curl $to_canary"; do
         blue_green "$(hook pre-rollout "$command"), $steady"
-        exits 1 "$coalmine" test app.yaml
+        exits 1 "$coalmine" test --comply counted-requests app.yaml
         warns 1
     done
 }
 
 test_a_load_in_the_foreground_has_ended_before_the_first_interval() {
     blue_green "$(hook pre-rollout "hey -z 1m -q 10 -c 2 $to_canary" bash), $steady"
-    exits 1 "$coalmine" test app.yaml
+    exits 1 "$coalmine" test --comply counted-requests app.yaml
     warns 1
 }
 

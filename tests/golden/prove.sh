@@ -97,6 +97,6 @@ END
 for words in '50% of the traffic, until a person' 'its step at 25%' 'traffic when a check fails           at most 50%'; do
     grep -qF "$words" out || fail "shares of pods: $(cat out)"
 done
-"$coalmine" diff old.yaml new.yaml --rps 1.7 >out 2>&1 # an independent Monte Carlo stops 54% before, and 41% after
+"$coalmine" diff old.yaml new.yaml --rps 1.7 --comply counted-requests >out 2>&1 # an independent Monte Carlo stops 54% before, and 41% after
 grep -q '^✗ ..Worse:.. a version with 5% errors is mostly promoted, and fails .* even before the verdict' out || fail "diff: $(cat out)"
 exit $failed

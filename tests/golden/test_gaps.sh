@@ -212,8 +212,9 @@ test_a_scenario_that_proves_nothing_is_not_tested() {
 }
 
 test_a_bad_release_that_is_mostly_promoted_is_missed() {
+    # The 15 minutes of the last check bring about 40 requests, and so two errors.
     threshold=5 canary "$rate" >c.yaml
-    exits 0 "$coalmine" test c.yaml --rps 1
+    exits 0 "$coalmine" test c.yaml --rps 0.1
     says 'stops 50% errors; misses 5% errors and 10x latency'
 }
 

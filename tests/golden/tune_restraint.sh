@@ -72,10 +72,10 @@ test_the_race_finds_what_all_runs_find() {
         .settings[] | select([.set[]] | ((.[2] | seconds) / (.[0] | seconds) | ceil) < .[1])'
     repository Succeeded
     sed -i 's/stepWeight: 10/stepWeights: [25, 50]/; /maxWeight/d' deploy/canary.yaml
-    exits 0 "$coalmine" tune deploy --rps 2 --runs 2400 -o json
+    exits 0 "$coalmine" tune deploy --rps 2 --runs 2400 --comply counted-requests -o json
     cp "$out" raced.json
     jq -e 'any(.settings[]; .runs == 150) and all(.settings[] | select(.meets); .runs == 2400)' raced.json
-    exits 0 "$coalmine" tune deploy --rps 2 --runs 2400 -o json --set analysis.interval=15s,30s,1m,2m,5m \
+    exits 0 "$coalmine" tune deploy --rps 2 --runs 2400 --comply counted-requests -o json --set analysis.interval=15s,30s,1m,2m,5m \
         --set analysis.threshold=2,3,5,8,12 --set 'analysis.metrics[0].interval=30s,1m,5m'
     jq -e 'all(.settings[]; .runs == 2400)' "$out"
     equals "$(jq -c '.settings[0] | [.set, .rates]' raced.json)" "$(jq -c "first($unwarned) | [.set, .rates]" "$out")"
@@ -95,7 +95,7 @@ test_a_stated_duration_binds_with_a_history() {
     says 'The Canary meets the objective'
     tune_slow_canary 0 --max-duration 16m
     says 'Recommended: interval: 5m → 3m'
-    tune_slow_canary 1 --max-duration 20s -o json
+    tune_slow_canary 1 --max-duration 20s --comply counted-requests -o json
     jq -e '(.found | not) and .bolderAdvice == null and .leftOutPeriods == []' "$out"
 }
 test_the_default_duration_does_not() {
@@ -106,12 +106,12 @@ test_the_default_duration_does_not() {
 }
 test_a_limit_that_costs_a_fault_names_the_option_that_reaches_it() {
     local options
-    tune_slow_canary 1 --max-duration 8m
+    tune_slow_canary 1 --max-duration 8m --comply counted-requests
     mapfile -t options < <(grep -o -- '--give-up=[a-z-]*' "$out")
-    tune_slow_canary 0 --max-duration 8m "${options[@]}" --write
+    tune_slow_canary 0 --max-duration 8m --comply counted-requests "${options[@]}" --write
     says 'metric interval: 5m → '
-    exits 0 "$coalmine" check --fail-on warning deploy
-    tune_slow_canary 0 --max-duration 8m
+    exits 0 "$coalmine" check --profile flagger-1.44 --fail-on warning deploy
+    tune_slow_canary 0 --max-duration 8m --comply counted-requests
     says 'The Canary meets the objective'
 }
 

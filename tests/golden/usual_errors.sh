@@ -67,10 +67,10 @@ END
 }
 
 test_the_odds_are_those_of_the_binomial_distribution() {
-    # One check of 240 requests fails at the first error. With 0.1% errors, 1 - exp(-0.24) = 21% do.
+    # With plain bounds, one check of 240 requests fails at the first error. With 0.1% errors, 1 - exp(-0.24) = 21% do.
     service 8 0.1%
     edit 's/min: 98/min: 99.99/; s/threshold: 3/threshold: 1/; s/20, 50/50/'
-    exits 0 "$coalmine" test new.yaml series.yaml -o json
+    exits 0 "$coalmine" test --comply counted-requests new.yaml series.yaml -o json
     jq -e '.cases[0] | (.odds.healthy | .runs == 1000 and .rolledBack > 170 and .rolledBack < 260)
         and (.notes[0] | startswith("healthy service: "))
         and .notes[-1] == "chance decides: \(.odds.healthy.rolledBack) of 1000 healthy releases are rolled back"' "$out"
@@ -79,9 +79,9 @@ test_the_odds_are_those_of_the_binomial_distribution() {
 test_a_small_loss_is_no_cross_and_exits_0() {
     service 8 0.1%
     edit 's/min: 98/min: 99.9/'
-    compare 0 series.yaml --runs 4000
+    compare 0 series.yaml --runs 4000 --comply counted-requests
     verdict_is '✓ *'
-    compare 0 "$old_series" --runs 4000
+    compare 0 "$old_series" --runs 4000 --comply counted-requests
     verdict_is "$doubt the error rate is assumed. *"
     says 'instead of 0% (the error rate is assumed).'
     says '| 8 | 0.1% (assumed) | healthy |'
@@ -180,11 +180,11 @@ test_a_failure_names_the_file_and_its_refresh() {
 
 test_chance_fails_no_test_without_saved_errors() {
     edit 's/threshold: 3/threshold: 1/; s/max: 100/max: 50/; s/20, 50/2, 4, 6, 8/'
-    exits 0 "$coalmine" test new.yaml "$old_series" -o json
+    exits 0 "$coalmine" test --comply counted-requests new.yaml "$old_series" -o json
     jq -e '.cases[0].odds.healthy.rolledBack > 500' "$out"
     says 'healthy releases are rolled back (the error rate is assumed)'
     service 8 0%
-    exits 1 "$coalmine" test new.yaml series.yaml
+    exits 1 "$coalmine" test --comply counted-requests new.yaml series.yaml
 }
 
 test_tune_advises_nothing_that_the_odds_would_fail() {
@@ -199,7 +199,7 @@ test_tune_advises_nothing_that_the_odds_would_fail() {
 
 test_only_a_known_rate_gets_odds() {
     edit ''
-    exits 0 "$coalmine" test old.yaml --rps 0.5
+    exits 0 "$coalmine" test old.yaml --rps 0.5 --comply counted-requests
     grep -E '^ +note: chance decides: [5-9].. of 1000 releases with 5% errors are promoted$' "$out"
     exits 0 "$coalmine" test old.yaml --rps 1000000000
     does_not_say chance
@@ -344,13 +344,13 @@ test_a_file_of_0_14_0_keeps_its_night() {
 }
 
 test_a_small_loss_at_night_is_no_cross() {
-    # Checks of 24 and 60 requests fail at the first error: 1 - exp(-0.084) = 8% of the releases.
+    # With plain bounds, checks of 24 and 60 requests fail at the first error: 1 - exp(-0.084) = 8% of the releases.
     edit 's/min: 98/min: 99/; s/threshold: 3/threshold: 1/'
     sed -i '/name: request.*duration/d' old.yaml new.yaml
     service 2 0.1%
-    compare 1 series.yaml
+    compare 1 series.yaml --comply counted-requests
     service '200\n  requestsAtNight: 2' 0.1%
-    compare 0 series.yaml
+    compare 0 series.yaml --comply counted-requests
     verdict_is '✓ *(at night)*'
 }
 
@@ -406,8 +406,8 @@ test_percentiles_fail_a_bound_that_no_mean_can_meet() {
     says 'is an estimate, but the percentiles in series.yaml allow no mean up to 9'
 }
 
-# A line from p50 to p99 puts 73.76% of the requests under 50ms, and the next bucket ends at 100ms.
-# So the histogram's p95 is 50 + 50 * (95 - 73.76) / (100 - 73.76).
+# A log-normal through p50 and p99 puts 93.86% of the requests under 50ms, and 99.52% under the next bucket's 100ms.
+# So the histogram's p95 is 50 + 50 * (95 - 93.86) / (99.52 - 93.86), and its p99 likewise.
 test_a_failure_says_that_its_percentile_is_interpolated() {
     service 200 0.1%
     sed -i 's/p90: 41ms, p95: 47ms, //' series.yaml
@@ -416,7 +416,7 @@ test_a_failure_says_that_its_percentile_is_interpolated() {
     says '60.09 is interpolated, not measured; add your p95 to the latency in series.yaml'
     edit 's/max: 100/max: 88/; s/percentile=95/percentile=99/'
     exits 1 "$coalmine" test new.yaml series.yaml
-    says '98.09 is interpolated within a histogram bucket; series.yaml states p99 84ms'
+    says '95.41 is interpolated within a histogram bucket; series.yaml states p99 84ms'
     sed -i 's/p99:/p95: 47ms, &/' series.yaml
     edit 's/max: 100/max: 88/'
     exits 0 "$coalmine" test new.yaml series.yaml
