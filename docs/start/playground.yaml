@@ -20,5 +20,4 @@ spec:
     interval: 10s
     threshold: 2
     iterations: 1
-    # coalmine: ignore CM204 the playground is in a hurry
     metrics: [{name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}]

@@ -5,8 +5,7 @@ metadata:
   namespace: shop
   annotations:
     coalmine.dev/rollback: at-once
-    coalmine.dev/judge.request-success-rate: threshold gather=100 disaster=50
-    coalmine.dev/judge.request-duration: threshold gather=100
+    coalmine.dev/judge.request-success-rate: threshold disaster=50
 spec:
   provider: istio
   targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}

@@ -5,9 +5,6 @@ autoscaling: {enabled: false, minReplicas: 2, maxReplicas: 10}
 gateway: "" # the name of a Gateway adds an HTTPRoute
 hosts: [shop.example.com]
 canary:
-  # How long a check waits for its 100 requests. An environment with little traffic needs longer.
-  maxWait: 10m
-
   # Set the next two for each environment, one at a time, and without --atomic or --rollback-on-failure.
   # Adds the Canary. Before you turn it off, revert a rejected version, because the Deployment's version then gets all traffic.
   enabled: false

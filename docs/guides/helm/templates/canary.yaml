@@ -12,7 +12,7 @@ metadata:
     {{- if not .Values.gateway }}
     coalmine.dev/weight-by: pods
     {{- end }}
-    coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait={{ .Values.canary.maxWait }} disaster=50
+    coalmine.dev/judge.request-success-rate: threshold disaster=50
     coalmine.dev/series: http_requests_total namespace=kubernetes_namespace pod=kubernetes_pod_name missing-status=failed ignore.path=/readyz,/metrics
 spec:
   provider: {{ if .Values.gateway }}gatewayapi:v1{{ else }}kubernetes{{ end }}
