@@ -94,7 +94,7 @@ test_only_measured_values_change_and_each_is_named() {
     says 'request-mean-duration max: 80 → 250 (looser)'
     says 'The output replaces deploy/canary.yaml'
     grep -F '{min: 93}  # our SLO' "$out"
-    grep 'judge.request-success-rate: .*max-wait=10m if-primary-fails=pass' "$out"
+    grep 'judge.request-success-rate: threshold if-primary-fails=pass' "$out"
     grep 'kept .*queue.*coalmine.dev/window' "$err"
     equals "$(changed_keys)" thresholdRange
     cp "$out" deploy/canary.yaml
@@ -111,7 +111,8 @@ test_a_bound_in_the_short_form_stays_in_it() {
 }
 test_old_figures_of_init_leave_its_comments_when_they_become_false() {
     first
-    sed -i 's/{max: 80}.*/&; usually 40; ask payments/; s/at once at that many.*/at once if 50% of them fail./' deploy/canary.yaml
+    # shellcheck disable=SC2016 # the backticks are Markdown
+    sed -i 's/{max: 80}.*/&; usually 40; ask payments/; s/# .disaster. rolls back at once at that many.*/# A check waits for 100 requests. `disaster` rolls back at once if 50% of them fail./' deploy/canary.yaml
     refit 0 renamed
     says '; usually 40;'
     says 'if 50% of them fail'

@@ -291,7 +291,8 @@ static bool suits_plain_bounds(const struct refit *r)
             ? (double)forecast_requests(r->app, &r->app->analysis)
             : j->traffic.quiet * pace_next_weight(old, 0) / 100 * (double)window_ms / 1000;
 
-    return requests >= PLAIN_REQUESTS_LEAST && old->analysis.interval_ms >= least(window_ms, MINUTE_MS);
+    return requests >= PLAIN_REQUESTS_LEAST &&
+           old->analysis.interval_ms >= least(window_ms, MINUTE_MS);
 }
 
 static bool may_add(const struct refit *r, enum role role)
