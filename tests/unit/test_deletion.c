@@ -359,15 +359,29 @@ END_TEST
 
 static uint64_t reads_at_rest;
 
+/* Count the watches that the API server has ended, which it does after 300 to 600 seconds. */
+static uint64_t ended_watches(const struct opworld *v)
+{
+    uint64_t count = 0;
+
+    for (const char *at = strbuf_str(&v->watches); (at = strstr(at, "\n- ")) != NULL; at++)
+        count++;
+    return count;
+}
+
 static void delete_and_make_again(struct opworld *v)
 {
+    uint64_t ended;
+
     opworld_delete(v, CANARY);
     task_sleep(v->tasks, 15000);
     opworld_install(v, "istio", OPWORLD_STEPS);
     task_sleep(v->tasks, 75000);
     reads_at_rest = v->reads;
-    task_sleep(v->tasks, 145000); /* the first watches are renewed after 300 s at the earliest */
-    reads_at_rest = v->reads - reads_at_rest;
+    task_sleep(v->tasks, 145000);
+    ended = ended_watches(v); /* from 300 s on, each watch that ends may be renewed */
+    task_sleep(v->tasks, 55000);
+    reads_at_rest = v->reads - reads_at_rest - (ended_watches(v) - ended);
 }
 
 /* The watch of a namespace's configs ends with its last Canary, and begins again with the next. */
