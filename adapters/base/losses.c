@@ -25,6 +25,12 @@ void losses_add(struct losses *l, enum loss_effect effect, const char *reason, c
     strbuf_release(&text);
 }
 
+void losses_add_all(struct losses *to, const struct losses *from)
+{
+    for (size_t i = 0; i < from->count; i++)
+        losses_add(to, from->items[i].effect, from->items[i].reason, "%s", from->items[i].text);
+}
+
 const char *losses_first_stop(const struct losses *l)
 {
     for (size_t i = 0; i < l->count; i++) {

@@ -31,6 +31,7 @@ struct losses {
 /* Add a loss, unless the list has the same text already. `reason` is not copied. */
 void losses_add(struct losses *l, enum loss_effect effect, const char *reason, const char *format,
                 ...) __attribute__((format(printf, 4, 5)));
+void losses_add_all(struct losses *to, const struct losses *from);
 /* Return the text of the first loss with LOSS_STOPS, or NULL. */
 const char *losses_first_stop(const struct losses *l);
 void losses_release(struct losses *l);

@@ -28,6 +28,7 @@ struct render_request {
                     const cJSON *target, const struct given_objects *objects, cJSON *list,
                     struct strbuf *reterr_text);
     void *workload_self;
+    bool *ret_may_stop; /* is set if a loss would stop this Canary; may be NULL */
 };
 
 /*

@@ -2,6 +2,7 @@
 #ifndef COALMINE_WORKLOAD_RENDER_H
 #define COALMINE_WORKLOAD_RENDER_H
 
+#include "adapters/base/losses.h"
 #include "adapters/manifest/lookup.h"
 #include "adapters/workload/workload.h"
 
@@ -19,8 +20,11 @@ int workload_render(void *self, const struct canary *canary, const cJSON *object
  * Returns NULL if it adopts none.
  */
 cJSON *render_adopted_scaler(const cJSON *object, const struct given_objects *objects);
-/* Add the copies of the policies among `objects` to `list`, which has the Canary's other objects.
+/*
+ * Add the copies of the policies among `objects` to `list`, which has the Canary's other objects.
+ * Add the policies and HPAs that cannot be copied to `losses`. `object` is the Canary in the API.
  */
-void render_policies(const struct canary *canary, const struct given_objects *objects, cJSON *list);
+void render_policies(const struct canary *canary, const cJSON *object,
+                     const struct given_objects *objects, cJSON *list, struct losses *losses);
 
 #endif

@@ -71,22 +71,31 @@ static const cJSON *namespace_labels(void *self)
     return json_at(f->home, "metadata", "labels", NULL);
 }
 
-cJSON *render_adopted_scaler(const cJSON *object, const struct given_objects *objects)
+/* As render_adopted_scaler(), but add the reason to `losses` if the primary gets no autoscaler. */
+static cJSON *adopt_scaler(const cJSON *object, const struct given_objects *objects,
+                           struct losses *losses)
 {
     const struct files files = {objects, policy_namespace(object), NULL};
     const char *target = json_text(json_at(object, "spec", "targetRef", NULL), "name");
-    struct losses unused = {0};
     cJSON *hpas = build_object(NULL);
     cJSON *canary = NULL;
     const char *name;
 
     if (canary_may_adopt_scaler(object))
         add_all(&files, &RESOURCE_HPA, files.ns, hpas);
-    name = unnamed_scaler_choose(hpas, target, true, &unused);
+    name = unnamed_scaler_choose(hpas, target, true, losses);
     if (name != NULL)
         canary = canary_with_scaler(object, name);
-    losses_release(&unused);
     json_free(hpas);
+    return canary;
+}
+
+cJSON *render_adopted_scaler(const cJSON *object, const struct given_objects *objects)
+{
+    struct losses unused = {0};
+    cJSON *canary = adopt_scaler(object, objects, &unused);
+
+    losses_release(&unused);
     return canary;
 }
 
@@ -111,7 +120,8 @@ static void append_writes(const struct object_plan *plan, cJSON *list)
     }
 }
 
-void render_policies(const struct canary *canary, const struct given_objects *objects, cJSON *list)
+void render_policies(const struct canary *canary, const cJSON *object,
+                     const struct given_objects *objects, cJSON *list, struct losses *losses)
 {
     const struct object_ref *ref = &canary->objects.target;
     char *name = build_join(ref->name, PRIMARY_SUFFIX);
@@ -131,6 +141,8 @@ void render_policies(const struct canary *canary, const struct given_objects *ob
         append_writes(&plan.peers, list);
         append_writes(&plan.access, list);
         append_writes(&plan.others, list);
+        losses_add_all(losses, &plan.losses);
+        json_free(adopt_scaler(object, objects, losses));
         policy_plan_release(&plan);
     }
     arena_free(arena);

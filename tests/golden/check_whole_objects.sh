@@ -148,6 +148,28 @@ test_what_the_operator_copies_is_rendered_and_not_reported() {
     does_not_say HorizontalPodAutoscaler
 }
 
+test_render_refuses_what_would_stop_the_operator() {
+    local external='maxReplicas: 4, scaleTargetRef: {kind: Deployment, name: web}, metrics: [{type: External, external: {metric: {name: queue}}}]'
+    cat >base.yaml <<'END'
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop}, spec: {provider: kubernetes,
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80}, analysis: {interval: 1m, threshold: 5, iterations: 2}}}
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop}, spec: {selector: {matchLabels: {app: web}},
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: web}]}}}}
+END
+    while IFS='|' read -r api kind spec message; do
+        cp base.yaml app.yaml
+        add "$api" "$kind" shop "$spec"
+        exits 0 "$coalmine" render app.yaml # the Canary must create the Service
+        echo '--- {apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop}, spec: {selector: {app: web}, ports: [{port: 80}]}}' >>app.yaml
+        exits 1 "$coalmine" render app.yaml
+        says "$message"
+        exits 0 "$coalmine" render --profile flagger-1.44 app.yaml
+    done <<END
+policy.linkerd.io/v1beta1|Server|podSelector: {matchLabels: {app: web}}|Server more.shop selects app=web but not web-primary
+autoscaling/v2|HorizontalPodAutoscaler|$external|HorizontalPodAutoscaler more scales web but not its primary
+END
+}
+
 test_an_existing_primary_and_a_negation_are_reported() {
     local profile=default
     sed 's/^kind: Canary/&\nstatus: {phase: Succeeded}/' "$application" >app.yaml

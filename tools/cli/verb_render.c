@@ -90,6 +90,8 @@ static int render_canary(const struct render_request *request, const char *provi
     struct arena *arena = arena_new(0);
     struct canary canary;
     struct diags diags;
+    struct losses losses = {0};
+    bool may_stop = false;
     int code;
 
     if (arena == NULL)
@@ -97,11 +99,19 @@ static int render_canary(const struct render_request *request, const char *provi
     diags_init(&diags, arena);
     q.canary = &canary;
     q.object = object;
+    q.ret_may_stop = &may_stop;
     code = canary_read(arena, &diags, document_of_json(arena, "", object), &options, &canary);
     if (code != -ENOMEM) /* what else is wrong with it is for `check` to say */
         code = render_objects(&q, ret_list, reterr_text);
     if (code == 0 && deviates(&q, KEEP_SERVING))
-        render_policies(&canary, &q.objects, *ret_list);
+        render_policies(&canary, object, &q.objects, *ret_list, &losses);
+    if (may_stop && losses_first_stop(&losses) != NULL) {
+        strbuf_adds(reterr_text, losses_first_stop(&losses));
+        json_free(*ret_list);
+        *ret_list = NULL;
+        code = -EEXIST;
+    }
+    losses_release(&losses);
     diags_release(&diags);
     arena_free(arena);
     return code;
