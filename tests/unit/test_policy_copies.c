@@ -9,6 +9,8 @@
 #define BOTH "{matchExpressions: [{key: app, operator: In, values: [podinfo, podinfo-primary]}]}"
 #define FROM(value) "ingress: [{from: [{podSelector: " APP(value) "}]}]"
 #define HERE "namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: test}}"
+#define SCALES                                                                                     \
+    "maxReplicas: 9, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}"
 
 static void object(const struct resource *r, const char *metadata, const char *spec)
 {
@@ -393,6 +395,27 @@ START_TEST(an_old_primary_gets_no_budget_that_blocks_every_drain)
 }
 END_TEST
 
+START_TEST(a_budget_must_allow_an_eviction_at_the_autoscalers_minimum)
+{
+    object(&RESOURCE_DISRUPTION_BUDGET, "podinfo", "minAvailable: 2, selector: " APP("podinfo"));
+    object(&RESOURCE_HPA, "cpu", "minReplicas: 2, " SCALES);
+    w.options.deviations = PROFILE_FLAGGER_1_44;
+    canary(
+        "kubernetes", "",
+        "autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: cpu},");
+    run_until("Initialized");
+    opworld_patch(&w, DEPLOYMENT "-primary", "{\"spec\":{\"replicas\":6}}");
+    w.options.deviations = PROFILE_DEFAULT;
+    opworld_run_for(&w, MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary"));
+    ck_assert(reports("a copy would block every drain"));
+    object(&RESOURCE_HPA, "cpu", "minReplicas: 3, " SCALES);
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    ck_assert_ptr_nonnull(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary"));
+}
+END_TEST
+
 /* ---- permissions ---- */
 
 static void grant(const char *verbs)
@@ -443,6 +466,48 @@ START_TEST(an_old_primary_gets_no_copy_while_one_is_refused)
 }
 END_TEST
 
+static bool has_copy_of_access(void)
+{
+    return get(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo-primary") != NULL ||
+           get(&RESOURCE_ISTIO_AUTHORIZATION, "nightly-podinfo-primary") != NULL;
+}
+
+/* Before each request, act like a quota that has room for one copy. */
+static void admit_one_copy(struct opworld *world)
+{
+    grant(has_copy_of_access() ? "list, watch, delete" : "'*'");
+    world->act_at = world->calls + 1;
+}
+
+/* Edit a policy. Once the operator has seen that, its watch lags for five seconds. */
+static void edit_before_a_lag(struct opworld *world)
+{
+    object(&RESOURCE_ISTIO_AUTHORIZATION, "nightly", "rules: [{}], selector: " APP("podinfo"));
+    cond_notify(world->tasks, &world->moved);
+    task_sleep(world->tasks, 1);
+    world->old_list = "/apis/security.istio.io/v1beta1/authorizationpolicies";
+    task_sleep(world->tasks, 5000);
+    world->old_list = NULL;
+    cond_notify(world->tasks, &world->moved);
+}
+
+START_TEST(an_old_primary_keeps_no_copy_if_a_quota_admits_only_one)
+{
+    opworld_add_kind(&w, &RESOURCE_ISTIO_AUTHORIZATION);
+    object(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo", "selector: " APP("podinfo"));
+    object(&RESOURCE_ISTIO_AUTHORIZATION, "nightly", "action: ALLOW, selector: " APP("podinfo"));
+    install_as_flagger("kubernetes");
+    w.act = admit_one_copy;
+    admit_one_copy(&w);
+    w.later = edit_before_a_lag;
+    w.later_ms = MINUTE + 3000;
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert(!has_copy_of_access());
+    ck_assert(opworld_events_hold(&w, "cannot be copied for the primary"));
+    ck_assert(reports("AuthorizationPolicy nightly.test"));
+}
+END_TEST
+
 static void expect_stop(const char *text)
 {
     const cJSON *status;
@@ -472,8 +537,6 @@ END_TEST
 
 #define CALLER(namespaces)                                                                         \
     "podSelector: {}, ingress: [{from: [{podSelector: " APP("podinfo") ", " namespaces "}]}"
-#define SCALES                                                                                     \
-    "maxReplicas: 9, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}"
 
 static const struct stop {
     const struct resource *kind;
@@ -554,6 +617,19 @@ START_TEST(only_a_new_canary_adopts_the_hpa)
 }
 END_TEST
 
+START_TEST(the_adopted_hpa_survives_a_replace_that_no_operator_saw)
+{
+    object(&RESOURCE_HPA, "cpu", SCALES);
+    install("kubernetes");
+    opworld_patch(&w, CANARY, "{\"metadata\":{\"annotations\":null}}");
+    opworld_run_for(&w, MINUTE);
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    ck_assert_ptr_nonnull(get(&RESOURCE_HPA, "cpu-primary"));
+    ck_assert_ptr_null(routed());
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("copies", .setup = start, .teardown = teardown),
     TEST_EACH(ten_services_keep_their_connections_in_any_order, orders),
@@ -567,6 +643,8 @@ static const struct test tests[] = {
     TEST(an_old_primary_gets_all_copies_when_a_policy_is_edited),
     TEST(an_old_primary_gets_its_copy_after_weights_in_the_mesh),
     TEST(an_old_primary_gets_no_budget_that_blocks_every_drain),
+    TEST(a_budget_must_allow_an_eviction_at_the_autoscalers_minimum),
+    TEST(an_old_primary_keeps_no_copy_if_a_quota_admits_only_one),
     TEST(a_permission_that_comes_late_cuts_no_caller_off),
     TEST(an_old_primary_gets_no_copy_while_one_is_refused),
     GROUP("stops", .setup = start, .teardown = teardown),
@@ -574,6 +652,7 @@ static const struct test tests[] = {
     TEST_EACH(a_proven_loss_stops_a_new_canary_before_any_copy, stops),
     TEST(the_hpa_of_keda_stops_a_new_canary),
     TEST_TIMES(only_a_new_canary_adopts_the_hpa, 2),
+    TEST(the_adopted_hpa_survives_a_replace_that_no_operator_saw),
 };
 
 int main(void)

@@ -21,16 +21,29 @@ static void find_in(struct op_tick *t, struct feed *f, const char *ns, const cha
     free(key);
 }
 
+/* Wait for the list of a kind without which the rule may write wrongly. May return NULL. */
+static struct feed *await_feed(struct policy_search *s, const struct resource *r)
+{
+    struct loss_search lists = {.t = s->t};
+    struct feed *f = loss_search_feed(&lists, r);
+
+    s->has_failed |= lists.is_incomplete;
+    losses_release(&lists.found);
+    return f;
+}
+
 static void find(void *self, const struct resource *r, const char *ns, const char *label,
                  const char *value, cJSON *found)
 {
-    const struct policy_search *s = self;
+    struct policy_search *s = self;
     size_t i = 0;
 
     while (searched_kind(i) != r)
         i++;
     if (s->feeds[i] != NULL)
         find_in(s->t, s->feeds[i], ns, label, value, found);
+    else if (r == &RESOURCE_HPA)
+        find_in(s->t, await_feed(s, r), ns, label, value, found);
 }
 
 /* May another operator have a primary with this label, where this one cannot look? */
@@ -46,16 +59,13 @@ static bool has_primary(void *self, const char *ns, const char *label, const cha
 {
     static const struct resource *const kinds[] = {&RESOURCE_DEPLOYMENT, &RESOURCE_DAEMONSET};
     struct policy_search *s = self;
-    struct loss_search lists = {.t = s->t};
     cJSON *found = build_object(NULL);
     bool has = may_be_unwatched(&s->t->op->o, ns, label);
 
     for (size_t i = 0; i < 2 && !has; i++) {
-        find_in(s->t, loss_search_feed(&lists, kinds[i]), ns, label, value, found);
+        find_in(s->t, await_feed(s, kinds[i]), ns, label, value, found);
         has = found->child != NULL;
     }
-    s->has_failed |= lists.is_incomplete;
-    losses_release(&lists.found);
     json_free(found);
     return has;
 }
@@ -134,7 +144,8 @@ void policy_search_scalers(struct policy_search *s, struct losses *losses)
     const char *target = s->t->spec->target_name;
     cJSON *hpas = build_object(NULL);
 
-    find(s, &RESOURCE_HPA, s->t->job->ns, POLICY_KEY_SCALES, target, hpas);
+    if (s->feeds[POLICY_KIND_COUNT] != NULL)
+        find(s, &RESOURCE_HPA, s->t->job->ns, POLICY_KEY_SCALES, target, hpas);
     if (!s->t->spec->has_autoscaler)
         (void)unnamed_scaler_choose(hpas, target, false, losses);
     json_free(hpas);

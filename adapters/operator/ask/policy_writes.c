@@ -1,9 +1,12 @@
 /* Sends the writes of a plan for policies, and says why some have failed. */
 #include <errno.h>
+#include <stdlib.h>
 
 #include "adapters/base/object.h"
 #include "adapters/kube/access.h"
 #include "adapters/operator/ask/policy_copies.h"
+
+enum { UNDO_WAIT_MS = 100, UNDO_WAITS = 600 };
 
 bool write_failures_any(const struct write_failures *failed)
 {
@@ -94,17 +97,34 @@ void policy_writes_send(struct op_tick *t, const struct object_plan *plan, enum 
     }
 }
 
+/* Wait until the cache has dropped a deleted copy. A review that saw it would add the others. */
+static void await_deletion(const struct op_tick *t, const struct object_write *w,
+                           const struct feed *f)
+{
+    const struct clock *clock = t->op->o.clock;
+
+    for (int i = 0; i < UNDO_WAITS && !f->ended && kube_cache_get(f->cache, w->ns, w->name); i++)
+        clock->sleep_ms(clock->self, UNDO_WAIT_MS);
+}
+
 void policy_writes_undo(struct op_tick *t, const struct object_plan *plan)
 {
+    bool *is_deleted = or_abort(calloc(plan->count + 1, sizeof *is_deleted));
+
     for (size_t i = 0; i < plan->count; i++) {
         const struct object_write *w = &plan->writes[i];
         const struct feed *f = feed_of(t, w);
         cJSON *made = w->verb == WRITE_POST ? kube_cache_read(f->cache, w->ns, w->name) : NULL;
         struct kube_error unused;
 
-        if (policy_copied_for(made) != NULL)
-            (void)kube_delete(f->client, w->resource, w->ns, w->name, object_uid(made), NULL, NULL,
-                              &unused);
+        is_deleted[i] = policy_copied_for(made) != NULL &&
+                        kube_delete(f->client, w->resource, w->ns, w->name, object_uid(made), NULL,
+                                    NULL, &unused) == 0;
         json_free(made);
     }
+    for (size_t i = 0; i < plan->count; i++) {
+        if (is_deleted[i])
+            await_deletion(t, &plan->writes[i], feed_of(t, &plan->writes[i]));
+    }
+    free(is_deleted);
 }
