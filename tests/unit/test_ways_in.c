@@ -157,9 +157,12 @@ START_TEST(missing_and_forbidden_kinds_cost_a_few_calls_an_hour_and_no_warning)
     apply(PROXY);
     canary("istio", "", "");
     run_until("Initialized");
+    /* Only later releases write the same: each first clears the counts of the one before. */
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
     for (int all = 0; all < 2; all++) {
         w.options.watch_all_routes = all;
-        deploy(2 + all, HTTP(80));
+        deploy(3 + all, HTTP(80));
         w.calls = 0;
         opworld_run_for(&w, HOUR + MINUTE);
         calls[all] = w.calls;
