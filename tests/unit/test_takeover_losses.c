@@ -1,5 +1,6 @@
 /* A new Canary copies what it can, stops for a proven loss, and reports the rest. */
 #include "adapters/router/attachment.h"
+#include "adapters/workload/policy_selectors.h"
 #include "tests/support/serving_world.h"
 #include "tests/support/suite.h"
 
@@ -113,7 +114,11 @@ static const struct meeting {
      HTTP_ROUTE("shop", "/") LOGIN("targetRefs: [" REF("HTTPRoute", "shop") ", " REF("HTTPRoute", "podinfo") "]")},
     {INSTALLS, "SecurityPolicy", "gatewayapi:v1", AT_WEB, "",
      HTTP_ROUTE("shop", "/") LOGIN(FOR_ROUTE("shop")) SECURITY("second", "jwt: {}, " FOR_ROUTE("podinfo"))},
+    {STOPS, "SecurityPolicy login.test", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("shop", "/") LOGIN(FOR_ROUTE("shop")) SECURITY("cors", "cors: {}, " FOR_ROUTE("podinfo"))},
     /* policies of the Service */
+    {ALERTS, "BackendTLSPolicy tls.test", "gatewayapi:v1", "gatewayRefs: [{group: '', kind: Service, name: podinfo}]", "",
+     HTTP_ROUTE("shop", "/") TLS("tls", REF("Service", "podinfo"))},
     {STOPS, "BackendTLSPolicy tls.test", "gatewayapi:v1", AT_WEB, "",
      HTTP_ROUTE("podinfo", "/") TLS("tls", REF("Service", "podinfo") ", " REF("Service", "podinfo-primary"))},
     {ALERTS, "BackendTLSPolicy tls.test", "gatewayapi:v1", AT_WEB, "", TLS("tls", REF("Service", "podinfo"))},
@@ -258,6 +263,93 @@ START_TEST(a_missing_permission_is_named_but_a_missing_kind_is_not)
 }
 END_TEST
 
+/* ---- kinds that the cluster lacks ---- */
+
+static void start_without_kinds(void)
+{
+    setup();
+    for (size_t i = 0; i < POLICY_KIND_COUNT; i++) /* the copies poll for these */
+        if (strchr(policy_kinds[i].resource->group, '.') != NULL)
+            opworld_add_kind(&w, policy_kinds[i].resource);
+    deploy(1, HTTP(80));
+    service("podinfo", "app: podinfo", "{name: http, port: 80}");
+    apply(HTTP_ROUTE("shop", "/"));
+}
+
+static void forget_calls(struct opworld *v)
+{
+    v->calls = 0;
+}
+
+/* Count the calls of two hours, after ten minutes to settle. */
+static uint64_t calls_at_rest(void)
+{
+    w.later = forget_calls;
+    w.later_ms = 10 * MINUTE;
+    opworld_run_for(&w, 130 * MINUTE);
+    return w.calls;
+}
+
+START_TEST(an_installed_canary_asks_for_no_missing_kind_at_rest)
+{
+    canary("gatewayapi:v1", AT_WEB, "");
+    ck_assert_uint_eq(calls_at_rest(), 0);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Initialized");
+}
+END_TEST
+
+START_TEST(a_stopped_canary_asks_for_no_missing_kind)
+{
+    opworld_add_kind(&w, &attaching_kinds[0].resource);
+    apply(LOGIN(FOR_ROUTE("shop")));
+    canary("gatewayapi:v1", AT_WEB, "");
+    ck_assert_uint_eq(calls_at_rest(), 120 / 5); /* its Event is renewed every five minutes */
+    expect_stop("SecurityPolicy login.test");
+}
+END_TEST
+
+static void install_envoy_gateway(void)
+{
+    opworld_add_kind(&w, &attaching_kinds[0].resource);
+    apply(LOGIN(FOR_ROUTE("shop")));
+}
+
+static void replace_the_policy(struct opworld *v)
+{
+    install_envoy_gateway();
+    opworld_delete(v, "/apis/kuadrant.io/v1/namespaces/test/authpolicies/first");
+}
+
+/* Another policy stops the Canary until the operator has found that kind missing. */
+START_TEST(a_new_canary_sees_a_kind_that_was_just_installed)
+{
+    opworld_add_kind(&w, &attaching_kinds[3].resource);
+    apply(OBJECT("kuadrant.io/v1", "AuthPolicy", "first", "targetRef: " REF("HTTPRoute", "shop")));
+    canary("gatewayapi:v1", AT_WEB, "");
+    w.later = replace_the_policy;
+    w.later_ms = MINUTE;
+    expect_stop("SecurityPolicy login.test");
+}
+END_TEST
+
+static void bring_a_policy_and_a_version(struct opworld *v)
+{
+    (void)v;
+    install_envoy_gateway();
+    deploy(2, HTTP(80));
+}
+
+START_TEST(a_release_sees_a_kind_that_was_installed_later)
+{
+    canary("gatewayapi:v1", AT_WEB, "");
+    w.later = bring_a_policy_and_a_version;
+    w.later_ms = 70 * MINUTE;
+    opworld_run_for(&w, 75 * MINUTE);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    ck_assert_ptr_nonnull(strstr(shown(routed()), "SecurityPolicy login.test"));
+}
+END_TEST
+
 /* ---- copies ---- */
 
 /* clang-format off */
@@ -270,7 +362,7 @@ static const struct copy {
      ISTIO("podinfo", AT("public, mesh") ", http: [{" PREFIX("/shop") ", " TO_APP "}]"),
      &RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"hosts\":[\"shop.test\"]", "\"hosts\":[\"shop.test\",\"podinfo\"]"},
     {"istio", "", "", "", "", &RESOURCE_SERVICE, "podinfo-canary", "[{\"appProtocol\":\"auto\",\"name\":\"http\"", "[{\"name\":\"http\""},
-    {"traefik", "name: https", "portName: https, appProtocol: grpc", "", TRAEFIK(""),
+    {"traefik", "name: https", "portName: https, appProtocol: http2", "", TRAEFIK(""),
      &RESOURCE_TRAEFIK_SERVICE, "podinfo", "\"scheme\":\"https\"", "\"scheme\":\"h2c\""},
     {"gloo", "name: http", "", "", UPSTREAM("test-podinfo-80", "", "useHttp2: true, sslConfig: {sni: a}") TABLE("test-podinfo-80"),
      &RESOURCE_GLOO_UPSTREAM, "test-podinfo-canaryupstream-80", "80},\"sslConfig\":{\"sni\":\"a\"},\"useHttp2\":true}", "80}}"},
@@ -284,7 +376,7 @@ static const struct copy {
     {"istio", "", "trafficPolicy: {connectionPool: {http: {h2UpgradePolicy: UPGRADE}}}", "", "",
      &RESOURCE_SERVICE, "podinfo-primary", "[{\"name\":\"http\"", "[{\"name\":\"http\""},
     {"contour", "", "", "", "", &RESOURCE_SERVICE, "podinfo-primary", "[{\"name\":\"http\"", "[{\"name\":\"http\""},
-    {"traefik", "name: https", "portName: https, appProtocol: grpc", "", TRAEFIK("scheme: h2c"),
+    {"traefik", "name: https", "portName: https, appProtocol: http2", "", TRAEFIK("scheme: h2c"),
      &RESOURCE_TRAEFIK_SERVICE, "podinfo", "\"scheme\":\"h2c\"", "\"scheme\":\"h2c\""},
     {"gloo", "name: http", "", "", UPSTREAM("unused", "", "sslConfig: {}") UPSTREAM("mine", "", "") SITE("mine"),
      &RESOURCE_GLOO_UPSTREAM, "test-podinfo-primaryupstream-80", "80}}", "80}}"},
@@ -368,6 +460,11 @@ static const struct test tests[] = {
     TEST(a_canary_that_finds_a_primary_is_installed),
     GROUP("permissions", .teardown = teardown),
     TEST(a_missing_permission_is_named_but_a_missing_kind_is_not),
+    GROUP("missing kinds", .setup = start_without_kinds, .teardown = teardown),
+    TEST(an_installed_canary_asks_for_no_missing_kind_at_rest),
+    TEST(a_stopped_canary_asks_for_no_missing_kind),
+    TEST(a_new_canary_sees_a_kind_that_was_just_installed),
+    TEST(a_release_sees_a_kind_that_was_installed_later),
     GROUP("copies", .setup = start, .teardown = teardown),
     TEST_EACH(a_new_takeover_keeps_what_it_found, copies),
     TEST_EACH(an_older_takeover_gets_no_copy, copies),

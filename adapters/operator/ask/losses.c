@@ -11,7 +11,7 @@
 #include "adapters/router/takeover.h"
 #include "adapters/workload/scaler_faults.h"
 
-enum { LIST_WAIT_MS = 30000 };
+enum { LIST_WAIT_MS = 30000, LOOK_AGAIN_MS = 3600000 };
 
 /* ---- reading ---- */
 
@@ -31,11 +31,20 @@ static void await_list(const struct loss_search *s, struct feed *f)
     }
 }
 
+/* Nothing polls for such a kind, so a release asks whether it has been installed since. */
+static bool is_due(const struct loss_search *s, const struct feed *f)
+{
+    return f->on_demand && s->t->job->rollout->stored.phase == PHASE_PROGRESSING &&
+           op_now_ms(f->op) - f->absent_ms >= LOOK_AGAIN_MS;
+}
+
 struct feed *loss_search_feed(struct loss_search *s, const struct resource *kind)
 {
-    struct feed *f = or_abort(feed_find_optional(s->t->op, kind));
+    struct feed *f = or_abort(feed_find_on_demand(s->t->op, kind));
     const char *dot = *kind->group != '\0' ? "." : "";
 
+    if (is_due(s, f))
+        feed_look_again(f);
     await_list(s, f);
     if (f->listed && !f->absent)
         return f;
@@ -218,17 +227,45 @@ void loss_search_run(struct loss_search *s)
         finders[i](s);
 }
 
+/* Ask again for the absent kinds that searches have wanted. Has any been installed since? */
+static bool finds_new_kinds(struct controller *o)
+{
+    bool finds = false;
+
+    for (struct feed *f = o->cluster.feeds; f != NULL; f = f->next) {
+        if (f->absent && f->awaited) {
+            feed_look_again(f);
+            finds |= !f->absent;
+        }
+    }
+    return finds;
+}
+
+/* Replace `s` with a new search, and return the loss that stops this new Canary, or NULL. */
+static const char *find_stop(struct op_tick *t, struct loss_search *s)
+{
+    const char *stop;
+
+    losses_release(&s->found);
+    *s = (struct loss_search){.t = t, .is_new = true};
+    loss_search_run(s);
+    stop = losses_first_stop(&s->found);
+    return stop != NULL && application_serves_alone(t) ? stop : NULL;
+}
+
 int refuse_losses(struct op_tick *t, struct object_plan *plan)
 {
-    struct loss_search s = {.t = t, .is_new = true};
+    struct loss_search s = {0};
     const char *stop;
     int code = 0;
 
     if (t->ask->metadata.has_primary)
         return 0;
-    loss_search_run(&s);
-    stop = losses_first_stop(&s.found);
-    if (stop != NULL && application_serves_alone(t))
+    stop = find_stop(t, &s);
+    /* A Canary may stay stopped for weeks, so only one that would continue asks the server. */
+    if (stop == NULL && finds_new_kinds(t->op))
+        stop = find_stop(t, &s);
+    if (stop != NULL)
         code = plan_fail(plan, -EEXIST, "%s", stop);
     else if (s.found.count > 0)
         routes_report_losses(t, &s.found);

@@ -33,6 +33,7 @@ struct feed {
     bool outgrown; /* a read found that the mesh no longer serves this kind */
     bool optional; /* no Canary needs this kind; see feed_find_optional */
     bool absent;   /* it is optional, and not installed or forbidden */
+    bool on_demand; /* see feed_find_on_demand */
     bool awaited;  /* a tick searched it before its first list, and must run again afterwards */
     bool is_searched; /* ticks depend on ANY_OBJECT of it */
     enum { ABSENCE_UNEXPLAINED, KIND_IS_MISSING, KIND_IS_FORBIDDEN } absence;
@@ -107,6 +108,8 @@ struct feed *feed_find(struct controller *o, const struct resource *r, bool meta
  * and the operator asks again after an hour, or as soon as feed_find() needs the kind.
  */
 struct feed *feed_find_optional(struct controller *o, const struct resource *r);
+/* The same, but if the cluster lacks the kind, only feed_look_again() asks for it again. */
+struct feed *feed_find_on_demand(struct controller *o, const struct resource *r);
 struct feed *feed_start(struct controller *o, const struct resource *r, bool metadata_only,
                         feed_on_change *on_change);
 /*
