@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/manifest/labels.h"
 
 static bool is_core(const char *group)
@@ -74,11 +75,15 @@ const struct attaching_kind attaching_kinds[] = {
 };
 /* clang-format on */
 
-bool attachment_authenticates(const struct attaching_kind *kind, const struct node *spec)
+bool attachment_authenticates(const char *kind_name, const struct node *spec)
 {
+    const struct attaching_kind *kind = attaching_kinds;
+
+    while (kind->resource.kind != NULL && !is_same_text(kind->resource.kind, kind_name))
+        kind++;
     for (const char *const *field = kind->auth_fields; field != NULL && *field != NULL; field++) {
         if (node_get(spec, *field) && !node_at(spec, *field, "disable", NULL))
             return true;
     }
-    return kind->is_vital && kind->auth_fields == NULL;
+    return kind->is_vital && !kind->is_for_service && kind->auth_fields == NULL;
 }

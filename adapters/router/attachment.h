@@ -33,7 +33,7 @@ struct attaching_kind {
 };
 /* The last entry is {0}. */
 extern const struct attaching_kind attaching_kinds[];
-/* Does the policy for routes with this spec authenticate or authorize requests? */
-bool attachment_authenticates(const struct attaching_kind *kind, const struct node *spec);
+/* Is a policy for routes, of this kind and with this spec, known to authenticate or authorize? */
+bool attachment_authenticates(const char *kind_name, const struct node *spec);
 
 #endif

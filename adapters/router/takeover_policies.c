@@ -71,14 +71,25 @@ static bool applies(const struct node *policy, const struct place *at, const cha
     return attachment_selects(node_get(policy, "spec"), at->kind, at->labels);
 }
 
-/* List the names of the policies that apply to `at`. The caller frees the list. */
-static cJSON *names_at(const struct node *policies, const struct place *at, const char *section)
+static bool authenticates(const struct policy_search *p, const struct node *policy)
+{
+    return attachment_authenticates(p->kind->resource.kind, node_get(policy, "spec"));
+}
+
+/*
+ * List the names of the policies that apply to `at`, or with `only_auth` of those among them that
+ * authenticate. The caller frees the list.
+ */
+static cJSON *names_at(const struct policy_search *p, const struct node *policies,
+                       const struct place *at, const char *section, bool only_auth)
 {
     cJSON *names = build_list(NULL);
 
     for (size_t i = 0; i < node_length(policies); i++) {
-        if (applies(node_item(policies, i), at, section))
-            build_append(names, build_str(name_of(node_item(policies, i))));
+        const struct node *policy = node_item(policies, i);
+
+        if (applies(policy, at, section) && (!only_auth || authenticates(p, policy)))
+            build_append(names, build_str(name_of(policy)));
     }
     return names;
 }
@@ -105,9 +116,8 @@ static void add_route_loss(const struct policy_search *p, const struct node *pol
                            const struct place *at, const char *section)
 {
     const struct takeover_search *s = p->s;
-    const bool stops = attachment_authenticates(p->kind, node_get(policy, "spec"));
 
-    takeover_add(s, stops ? LOSS_STOPS : LOSS_ALERTS, "PolicyLost",
+    takeover_add(s, authenticates(p, policy) ? LOSS_STOPS : LOSS_ALERTS, "PolicyLost",
                  build_text("%s %s.%s is for %s%s%s%s %s, but the Canary's route takes those "
                             "requests without it: let it, or a copy in namespace %s, name %s %s "
                             "without a sectionName",
@@ -144,17 +154,24 @@ static void compare_route(const struct policy_search *p, const cJSON *route, con
     const struct place at = {p->s->kind->kind, json_text(reach, "ns"), json_text(reach, "name"),
                              tree_of(p, json_at(route, "metadata", "labels", NULL))};
     const struct node *policies = policies_in(p, at.ns);
-    struct policy_names names;
+    const struct node *own_policies;
     struct place own;
 
     if (policies == NULL)
         return;
     own = own_route(p);
-    names.before = names_at(policies, &at, "");
-    names.after = names_at(policies_in(p, own.ns), &own, "");
-    for (size_t i = 0; i < node_length(policies); i++)
-        compare_route_policy(p, node_item(policies, i), &at, reach, names);
-    policy_names_release(names);
+    own_policies = policies_in(p, own.ns);
+    /* A policy that only sets CORS, say, is no copy of one that authenticates. */
+    for (int is_auth = 0; is_auth < 2; is_auth++) {
+        const struct policy_names names = {names_at(p, policies, &at, "", is_auth),
+                                           names_at(p, own_policies, &own, "", is_auth)};
+
+        for (size_t i = 0; i < node_length(policies); i++) {
+            if (authenticates(p, node_item(policies, i)) == is_auth)
+                compare_route_policy(p, node_item(policies, i), &at, reach, names);
+        }
+        policy_names_release(names);
+    }
 }
 
 static void find_route_policies(const struct policy_search *p)
@@ -186,6 +203,20 @@ static const char *port_name(const struct policy_search *p)
     return name;
 }
 
+/* Without a gateway among the parents, gateways keep calling the user's Service with its policies.
+ */
+static bool has_gateway(const struct takeover_search *s)
+{
+    const cJSON *parent;
+
+    cJSON_ArrayForEach(parent, s->canary->objects.service.gateway_refs)
+    {
+        if (!is_same_text(json_text(parent, "kind"), "Service"))
+            return true;
+    }
+    return false;
+}
+
 static void compare_side(const struct policy_search *p, const struct node *policies,
                          const char *suffix)
 {
@@ -195,12 +226,14 @@ static void compare_side(const struct policy_search *p, const struct node *polic
     const struct place side = {"Service", s->ns,
                                or_abort(arena_printf(p->arena, "%s%s", s->apex, suffix)), NULL};
     const struct policy_names names = {
-        names_at(policies, &apex, port),
-        names_at(policies, &side, or_default(s->canary->objects.service.port_name, port))};
+        names_at(p, policies, &apex, port, false),
+        names_at(p, policies, &side, or_default(s->canary->objects.service.port_name, port),
+                 false)};
+    const bool stops = p->kind->is_vital && has_gateway(s);
 
     for (const cJSON *name = names.before->child; name != NULL; name = name->next) {
         if (!policy_is_covered(name->valuestring, names, suffix, true))
-            takeover_add(s, p->kind->is_vital ? LOSS_STOPS : LOSS_ALERTS, "PolicyLost",
+            takeover_add(s, stops ? LOSS_STOPS : LOSS_ALERTS, "PolicyLost",
                          build_text("%s %s.%s is for Service %s, but the Canary routes to "
                                     "%s-primary and %s-canary: apply it to both of them",
                                     p->kind->resource.kind, name->valuestring, s->ns, s->apex,

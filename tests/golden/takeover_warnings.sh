@@ -59,6 +59,15 @@ test_the_scheme_of_a_traefik_service_is_kept() {
     exits 0 "$coalmine" render ./*.yaml && says 'scheme: https'
 }
 
+test_only_an_authenticating_policy_replaces_one() {
+    policy() { object gateway.envoyproxy.io/v1alpha1 SecurityPolicy "$1" "targetRefs: [{kind: HTTPRoute, name: $2}], $3: {}" >"$1.yaml"; } # NAME ROUTE FIELD
+    application && canary gatewayapi:v1 'gatewayRefs: [{name: public}], hosts: [shop.test]'
+    object gateway.networking.k8s.io/v1 HTTPRoute shop 'parentRefs: [{name: public}], hostnames: [shop.test], rules: [{backendRefs: [{name: web, port: 80}]}]' >route.yaml
+    policy login shop jwt
+    policy other web cors && finds 'CM723 CM737' && exits 1 "$coalmine" render ./*.yaml
+    policy other web oidc && finds CM723 && exits 0 "$coalmine" render ./*.yaml
+}
+
 # ---- Istio ----
 
 virtual_service() { object networking.istio.io/v1beta1 VirtualService "$1" "$2, http: [{route: [{destination: {host: $1}}], ${3-}}]" >"route-$1.yaml"; } # NAME PLACES [RULE]
@@ -72,6 +81,22 @@ test_a_takeover_keeps_paths_and_rewrites_from_internal_callers() {
     life "$release" 'promoted: v2, event: keeps its hosts'
     profile=flagger-1.44 life "$release" && does_not_say 'inside the mesh'
     init 0 && does_not_say CM771
+}
+test_render_takes_over_a_route_in_any_version() {
+    local version
+    application
+    for version in v1alpha3 v1; do
+        repeated "$both" "$shop" && sed -i "s/v1beta1/$version/" route-web.yaml
+        equals "$("$coalmine" render -o json ./*.yaml | jq -c '.items[] | select(.kind == "VirtualService").spec.hosts')" '["shop.test"]'
+        canary istio 'gateways: [public], hosts: [www.test]' && exits 1 "$coalmine" render ./*.yaml && says shop.test
+    done
+    object gateway.networking.k8s.io/v1beta1 HTTPRoute web 'parentRefs: [{name: public}], hostnames: [shop.test], rules: [{backendRefs: [{name: web, port: 80}]}]' >route-web.yaml
+    canary gatewayapi:v1 'gatewayRefs: [{name: public}], hosts: [shop.test]' && exits 0 "$coalmine" render --step 1 ./*.yaml
+    canary gatewayapi:v1 'gatewayRefs: [{name: public}], hosts: [www.test]' && exits 1 "$coalmine" render ./*.yaml && says shop.test
+}
+test_the_option_for_flaggers_profile_reports_what_is_not_copied() {
+    application '' 'readinessProbe: {grpc: {port: 80}}' && repeated "$both" "$shop" && finds ''
+    exits 0 "$coalmine" check --profile flagger-1.44 ./*.yaml && says CM771 && says CM772
 }
 test_paths_and_rewrites_for_internal_callers_get_a_warning() {
     application
