@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compare the forecasts of `coalmine sweep` with the real operator and a real Prometheus.
 
-    make calibration [SETUPS="NAME..."] [COPIES=40] [MINUTES=20] [KEEP=FOLDER]
+    make calibration [SETUPS="NAME..."] [COPIES=40] [MINUTES=45] [KEEP=FOLDER]
 
 Each setup of setups.py has COPIES equal services in a simulated cluster. A round deploys a new version to all of them,
 and waits for their verdicts. A round with a late tick or an error of the operator is discarded as a whole, because dropping
@@ -21,16 +21,17 @@ import shutil
 import signal
 import socket
 import sqlite3
+import statistics
 import subprocess
 import sys
 import tempfile
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Optional
 
 sys.dont_write_bytecode = True
 from services import Services
-from setups import INTERVAL_S, SCRAPE_S, SETUPS, STEPS, Object, Setup, image, istio_crd, service_objects, shared_objects
+from setups import SETUPS, Object, Setup, image, istio_crd, service_objects, shared_objects
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 COALMINE = os.path.abspath(os.environ.get("BUILD", ROOT + "/build")) + "/coalmine"
@@ -43,7 +44,7 @@ class Round:
     setup: Setup
     began: float
     ended: float = math.inf
-    rolled_back: int = 0
+    verdicts: list[tuple[str, float]] = field(default_factory=list)
     fault: str = "not finished in time"  # why it is discarded, or empty
 
 
@@ -61,7 +62,7 @@ def forecast(setup: Setup, folder: str, prometheus: str) -> float:
     """Return the percentage of releases that `sweep` expects to be rolled back."""
     path = f"{folder}/{setup.name}.yaml"
     write_objects(path, shared_objects(setup, prometheus) + service_objects(setup, "s0"))
-    options = ["--scrape-interval", "0"] if setup.begins_at_zero else []
+    options = ["--scrape-interval", "0" if setup.begins_at_zero else f"{setup.scrape_s}s"]
     sweep = subprocess.run([COALMINE, "sweep", path, "--rps", str(setup.rps), "--errors", str(setup.errors), "-o", "json", *options],
                            stdout=subprocess.PIPE, check=True)
     return 100 * json.loads(sweep.stdout)["cells"][0]["rollback"]["p"]
@@ -86,7 +87,7 @@ async def wait_for_port(port: int) -> None:
 async def release_in_rounds(setup: Setup, services: Services, api_port: int, end: float, rounds: list[Round]) -> None:
     """Install the services of a setup, and add rounds while a long one would still end in time."""
     own = services.of(setup)
-    gap_s = INTERVAL_S / len(own)  # spreads the ticks over the interval
+    gap_s = setup.interval_s / len(own)  # spreads the ticks over the interval
     for service in own:
         for kind, body in zip(("deployments", "canaries"), service_objects(setup, service.name)):
             await asyncio.to_thread(request, api_port, "POST", f"/apis/{body['apiVersion']}/namespaces/{setup.name}/{kind}", body)
@@ -95,7 +96,7 @@ async def release_in_rounds(setup: Setup, services: Services, api_port: int, end
         await asyncio.sleep(1)
 
     version = 0
-    while time.time() + INTERVAL_S * (STEPS + setup.threshold + 6) < end:
+    while time.time() + setup.longest_s() < end:
         version += 1
         current = Round(setup, time.time())
         rounds.append(current)
@@ -107,7 +108,7 @@ async def release_in_rounds(setup: Setup, services: Services, api_port: int, end
         while any(len(service.verdicts) < version for service in own):
             await asyncio.sleep(1)
         current.ended, current.fault = time.time(), ""
-        current.rolled_back = sum(service.verdicts[version - 1] == "Failed" for service in own)
+        current.verdicts = [service.verdicts[version - 1] for service in own]
 
 
 async def release_all(setups: list[Setup], copies: int, folder: str, ports: list[int], end: float) -> list[Round]:
@@ -123,8 +124,8 @@ async def release_all(setups: list[Setup], copies: int, folder: str, ports: list
                   [shared for setup in setups for shared in shared_objects(setup, prometheus)])
     os.mkdir(f"{folder}/targets")
     write_objects(f"{folder}/prometheus.yml", [{
-        "global": {"scrape_interval": f"{SCRAPE_S}s"},
-        "scrape_configs": [{"job_name": setup.name, "file_sd_configs": [{"files": [f"targets/{setup.name}.json"]}]} for setup in setups]}])
+        "scrape_configs": [{"job_name": setup.name, "scrape_interval": f"{setup.scrape_s}s",
+                            "file_sd_configs": [{"files": [f"targets/{setup.name}.json"]}]} for setup in setups]}])
 
     with contextlib.ExitStack() as stack:
         async def start(name: str, port: int, *command: str) -> None:
@@ -159,12 +160,13 @@ async def release_all(setups: list[Setup], copies: int, folder: str, ports: list
 def faults(folder: str) -> list[tuple[str, float, str]]:
     """Return the namespace, the time and the kind of each late tick of an analysis, and of each error in the operator's log."""
     found, last_ms = [], {}
+    intervals_s = {setup.name: setup.interval_s for setup in SETUPS}
     with contextlib.closing(sqlite3.connect(f"{folder}/flight.db")) as record:
         for namespace, name, at_ms in record.execute(
                 "SELECT namespace, name, at_ms FROM ticks WHERE kind = 'analysis' AND phase = 'Progressing' ORDER BY at_ms"):
-            off_s = (at_ms - last_ms.get((namespace, name), at_ms)) / 1000 % INTERVAL_S
+            off_s = (at_ms - last_ms.get((namespace, name), at_ms)) / 1000 % intervals_s[namespace]
             last_ms[namespace, name] = at_ms
-            if LATE_S < off_s < INTERVAL_S - LATE_S:
+            if LATE_S < off_s < intervals_s[namespace] - LATE_S:
                 found.append((namespace, at_ms / 1000, "late ticks"))
     with open(f"{folder}/operator.log") as log:
         for entry in (json.loads(line) for line in log if '"level":"error"' in line and '"canary":' in line):
@@ -181,21 +183,23 @@ def wilson(successes: int, count: int) -> tuple[float, float]:
     return 100 * max(0, middle - half), 100 * min(1, middle + half)
 
 
-def report(forecasts: dict[Setup, float], rounds: list[Round], copies: int) -> int:
+def report(forecasts: dict[Setup, float], rounds: list[Round]) -> int:
     """Print each forecast beside what was seen, and return the exit code."""
-    print("| Setup | req/s | Errors | Releases | Forecast | Rolled back (95% interval) |")
-    print("| --- | ---: | ---: | ---: | ---: | --- |")
+    print("| Setup | req/s | Errors | Releases | Forecast | Rolled back (95% interval) | Promoted after |")
+    print("| --- | ---: | ---: | ---: | ---: | --- | ---: |")
     unseen = []
     for setup, percent in forecasts.items():
-        kept = [r for r in rounds if r.setup == setup and not r.fault]
-        count, rolled_back = copies * len(kept), sum(r.rolled_back for r in kept)
+        kept = [verdict for r in rounds if r.setup == setup and not r.fault for verdict in r.verdicts]
+        promoted_s = [seconds for phase, seconds in kept if phase == "Succeeded"]
+        count, rolled_back = len(kept), len(kept) - len(promoted_s)
         if kept:
             low, high = wilson(rolled_back, count)
-            seen = f"{100 * rolled_back / count:.0f}% ({low:.0f} to {high:.0f})" + ("" if low <= percent <= high else ", **a miss**")
+            seen = f"{100 * rolled_back / count:.0f}% ({low:.0f} to {high:.0f})" + ("" if low - 1e-6 <= percent <= high + 1e-6 else ", **a miss**")
         else:
             seen = "unknown"
             unseen.append(setup.name)
-        print(f"| {setup.what} | {setup.rps:g} | {100 * setup.errors:g}% | {count} | {percent:.0f}% | {seen} |")
+        took = f"{statistics.median(promoted_s) / 60:.0f}m" if promoted_s else "-"
+        print(f"| {setup.what} | {setup.rps:g} | {100 * setup.errors:g}% | {count} | {percent:.0f}% | {seen} | {took} |")
     discarded = [r for r in rounds if r.fault]
     print(f"\n{len(discarded)} of {len(rounds)} rounds were discarded.")
     for r in discarded:
@@ -214,7 +218,7 @@ def number(name: str, default: int) -> Optional[int]:
 def main() -> int:
     known = {setup.name: setup for setup in SETUPS}
     names = os.environ.get("SETUPS", "").split() or list(known)
-    copies, minutes, keep = number("COPIES", 40), number("MINUTES", 20), os.environ.get("KEEP")
+    copies, minutes, keep = number("COPIES", 40), number("MINUTES", 45), os.environ.get("KEEP")
     if not copies or not minutes or not set(names) <= set(known) or (keep and os.path.exists(keep)):
         print(f"error: expected whole numbers in COPIES and MINUTES, a new folder in KEEP, and SETUPS among: {' '.join(known)}",
               file=sys.stderr)
@@ -227,7 +231,7 @@ def main() -> int:
         folder, ports = os.path.abspath(keep or temporary), free_ports(4)
         os.makedirs(folder, exist_ok=True)
         forecasts = {known[name]: forecast(known[name], folder, f"http://127.0.0.1:{ports[1]}") for name in names}
-        print(f"releasing {copies * len(forecasts)} services for at most {minutes} minutes", file=sys.stderr)
+        print(f"releasing {copies * sum(setup.times for setup in forecasts)} services for at most {minutes} minutes", file=sys.stderr)
         try:
             rounds = asyncio.run(release_all(list(forecasts), copies, folder, ports, end))
         except asyncio.CancelledError:
@@ -237,7 +241,7 @@ def main() -> int:
             for r in rounds:
                 if r.setup.name == namespace and r.began <= at <= r.ended:
                     r.fault = fault
-        return report(forecasts, rounds, copies)
+        return report(forecasts, rounds)
 
 
 if __name__ == "__main__":

@@ -27,11 +27,18 @@ class Pod:
     def series(self, route: int, status: int) -> str:
         if self.setup.has_template:
             return f'http_requests_total{{path="/{route}",status="{status}"}}'
-        return (f'istio_requests_total{{reporter="destination",destination_workload_namespace="{self.setup.name}",'
-                f'destination_workload="{self.workload}",request_protocol="http",response_code="{status}"}}')
+        return f"istio_requests_total{{{self.istio_labels(status)}}}"
+
+    def istio_labels(self, status: int) -> str:
+        return (f'reporter="destination",destination_workload_namespace="{self.setup.name}",'
+                f'destination_workload="{self.workload}",request_protocol="http",response_code="{status}"')
 
     def metrics(self) -> bytes:
-        return "".join(f"{self.series(*key)} {count}\n" for key, count in self.counts.items()).encode()
+        lines = [f"{self.series(*key)} {count}\n" for key, count in self.counts.items()]
+        if self.setup.has_latency:  # every request takes at most 100 ms
+            lines += [f'istio_request_duration_milliseconds_bucket{{{self.istio_labels(status)},le="{edge}"}} {count}\n'
+                      for (_, status), count in self.counts.items() for edge in ("100", "+Inf")]
+        return "".join(lines).encode()
 
 
 class Service:
@@ -40,7 +47,8 @@ class Service:
         self.pods: dict[str, Pod] = {}
         self.canary_weight = 0
         self.phase = ""
-        self.verdicts: list[str] = []  # how each release ended
+        self.began = 0.0
+        self.verdicts: list[tuple[str, float]] = []  # how each release ended, and after how many seconds
         self.next_request = time.time()
 
     def serve_until_now(self) -> None:
@@ -67,8 +75,10 @@ class Service:
 
     def follow_canary(self, canary: Object, _is_gone: bool) -> None:
         phase = canary.get("status", {}).get("phase", "")
+        if phase != self.phase and phase == "Progressing":
+            self.began = time.time()
         if phase != self.phase and phase in ("Succeeded", "Failed"):
-            self.verdicts.append(phase)
+            self.verdicts.append((phase, time.time() - self.began))
         self.phase = phase
 
 
@@ -76,7 +86,7 @@ class Services:
     """All services, by namespace and name. A service's name has no hyphen, so it is the first word of its pods' names."""
 
     def __init__(self, setups: list[Setup], copies: int) -> None:
-        self.all = {(setup.name, f"s{i}"): Service(setup, f"s{i}") for setup in setups for i in range(copies)}
+        self.all = {(setup.name, f"s{i}"): Service(setup, f"s{i}") for setup in setups for i in range(copies * setup.times)}
 
     def of(self, setup: Setup) -> list[Service]:
         return [service for service in self.all.values() if service.setup == setup]

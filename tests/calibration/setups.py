@@ -4,9 +4,8 @@ from typing import Any
 
 Object = dict[str, Any]
 
-INTERVAL_S = 30
 STEPS = 5
-SCRAPE_S = 15
+LAST_WAIT_S = 900  # how long the last check of a built-in metric may wait for requests
 OLD_ERRORS = 0.001  # the share of requests that a primary fails
 
 
@@ -21,13 +20,32 @@ class Setup:
     has_template: bool = False  # a rate() of the application's counter, instead of Istio's built-in metric
     routes: int = 1
     threshold: int = 3
-    series: str = ""  # the annotation coalmine.dev/series
     begins_at_zero: bool = False  # a pod creates all its series when it starts
+    interval_s: int = 30
+    scrape_s: int = 15
+    has_latency: bool = False  # also request-duration, with a window of 30s
+    times: int = 1  # it has so many times the services of other setups
+
+    def longest_s(self) -> int:
+        """Return the time that a round is expected to need at most."""
+        return self.interval_s * (STEPS + self.threshold + 6) + (0 if self.has_template else LAST_WAIT_S)
+
+
+def tutorial(name: str, rps: float, errors: float, scrape_s: int = 15, times: int = 1) -> Setup:
+    """Return the policy of Flagger's tutorial for Istio, without its load test."""
+    what = "Istio's tutorial" + ("" if scrape_s == 15 else f", a scrape every {scrape_s}s")
+    return Setup(name, what, pods=2, rps=rps, errors=errors, threshold=5, interval_s=60, scrape_s=scrape_s, has_latency=True, times=times)
 
 
 SETUPS = [
-    Setup("quiet", "Istio, 2 pods", pods=2, rps=1, errors=0.05, threshold=5),
-    Setup("annotated", "Istio, 2 pods, `coalmine.dev/series: istio`", pods=2, rps=1, errors=0.05, threshold=5, series="istio"),
+    tutorial("half-bad", 0.5, 0.05),
+    tutorial("half-healthy", 0.5, OLD_ERRORS),
+    tutorial("one-bad", 1, 0.05, times=3),
+    tutorial("one-healthy", 1, OLD_ERRORS, times=3),
+    tutorial("five-bad", 5, 0.05),
+    tutorial("five-healthy", 5, OLD_ERRORS),
+    tutorial("scrapes-bad", 1, 0.05, scrape_s=30),
+    tutorial("scrapes-healthy", 1, OLD_ERRORS, scrape_s=30),
     Setup("six-pods", "Istio, 6 pods", pods=6, rps=10, errors=0.02, threshold=5),
     Setup("ten-pods", "Istio, 10 pods", pods=10, rps=8, errors=0.03),
     Setup("template", "template, 4 pods", pods=4, rps=2, errors=0.03, has_template=True),
@@ -75,10 +93,10 @@ def service_objects(setup: Setup, name: str) -> list[Object]:
                            "template": {"metadata": {"labels": {"app": name}}, "spec": {"containers": [container]}}}}
     metric = ({"name": "errors", "templateRef": {"name": "errors"}, "thresholdRange": {"max": 1}} if setup.has_template
               else {"name": "request-success-rate", "thresholdRange": {"min": 99}})
-    canary = {"apiVersion": "flagger.app/v1beta1", "kind": "Canary",
-              "metadata": metadata | {"annotations": {"coalmine.dev/series": setup.series} if setup.series else {}},
+    latency = [{"name": "request-duration", "thresholdRange": {"max": 500}, "interval": "30s"}] if setup.has_latency else []
+    canary = {"apiVersion": "flagger.app/v1beta1", "kind": "Canary", "metadata": metadata,
               "spec": {"provider": "istio", "targetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": name},
                        "service": {"port": 80, "targetPort": "http"},
-                       "analysis": {"interval": f"{INTERVAL_S}s", "threshold": setup.threshold, "stepWeight": 10,
-                                    "maxWeight": 10 * STEPS, "metrics": [metric | {"interval": "1m"}]}}}
+                       "analysis": {"interval": f"{setup.interval_s}s", "threshold": setup.threshold, "stepWeight": 10,
+                                    "maxWeight": 10 * STEPS, "metrics": [metric | {"interval": "1m"}, *latency]}}}
     return [deployment, canary]
