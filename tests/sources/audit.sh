@@ -105,7 +105,7 @@ echo 'global: {}' >prometheus.yaml
 prometheus --config.file=prometheus.yaml --storage.tsdb.path=data --web.listen-address="127.0.0.1:$port" --query.max-samples=1500 >server.log 2>&1 &
 server=$!
 until_true curl -fs "$address/-/ready"
-holds 'Prometheus, in pieces that it accepts' "($counts) and ($both) and .canaries[0].history.scrapeSeconds == 30" built-in.yaml --prometheus "$address" "${past[@]}"
+holds 'Prometheus, in pieces that it accepts' "($counts) and ($both) and .canaries[0].history.scrapeSeconds == null" built-in.yaml --prometheus "$address" "${past[@]}"
 cp out first.json
 jq -e '.canaries[1] | select(.whyNotCode == "noSeries").whyNot | contains("has no series") and contains("unknown-primary")' out >/dev/null || { echo "FAILED a Canary without series"; failed=1; }
 holds 'a template is turned to the primary' "$counts" template.yaml --prometheus "$address" "${past[@]}"

@@ -181,7 +181,7 @@ test_an_incident_has_the_chance_of_the_canarys_own_query() {
     echo "# rolled back: $chance of the recorded releases, and $(jq .rollback.p json) of the replays" >&3
     has "(.rollback.p - $chance | fabs) < 0.1 and (.incident.during.failed / $(true_failures routes) - 1 | fabs) < 0.1"
     says 'rate() misses the first error'
-    says coalmine.dev/series
+    says 'the built-in request-success-rate misses none'
     has '.firstErrors.caughtWithoutLoss > 0.95'
     files routes series
     replay "${fetch[@]}"
@@ -218,7 +218,7 @@ test_the_rate_of_victoriametrics_loses_first_errors_too() {
     files routes rate
     replay "${fetch[@]}"
     has "(.rollback.p - $(rolled_back_by_rate) | fabs) < 0.15 and (.incident.during.failed / $(true_failures routes) - 1 | fabs) < 0.1"
-    says coalmine.dev/series
+    says 'the built-in request-success-rate misses none'
     sed -i 's/rate(/increase(/g' canary.yaml
     replay "${fetch[@]}" --refresh
     has '.stopped and .firstErrors == null'
@@ -248,7 +248,7 @@ test_a_saved_test_that_stops_more_than_the_canary_names_rate() {
     files routes rate
     exits 1 "$coalmine" audit app.yaml canary.yaml "${fetch[@]}" --runs 200 --incident "$(at -90)..15m" --save tests/incident.yaml
     says 'a passing test'
-    grep 'warning: the test stops more than the Canary does.*rate().*coalmine.dev/series' "$err"
+    grep 'warning: the test stops more than the Canary does.*rate().*built-in request-success-rate' "$err"
     does_not_say 'without chance'
 }
 test_a_history_without_first_errors_does_not_lose_them_again() {
@@ -257,6 +257,16 @@ test_a_history_without_first_errors_does_not_lose_them_again() {
     replay --history history.db
     has ".incident.during.failed < 0.8 * $(true_failures routes) and .rollback.p > 0.5"
     says 'the history was fetched with rate() alone; --prometheus with --refresh'
+}
+test_a_history_of_a_rate_is_fetched_again_once_the_canary_counts() {
+    files hourly rate
+    audit "${fetch[@]}"
+    cp json of_rate
+    sed -i 's/rate(\([^[]*\)\[{{ interval }}\])/(last_over_time(\1[{{ interval }}]) - last_over_time(\1[5m] offset {{ interval }}) >= 0 or last_over_time(\1[{{ interval }}]))/g' canary.yaml
+    run --runs 200 --history history.db
+    says 'the history was fetched with rate() alone'
+    audit "${fetch[@]}"
+    has ".history.failed > 2 * $(jq .history.failed of_rate) and .notModelled == null"
 }
 forget_first_errors() { sqlite3 history.db "DELETE FROM history_notes WHERE queries LIKE 'first errors%'"; }
 test_an_older_history_gives_no_figure_that_depends_on_first_errors() {
@@ -325,6 +335,7 @@ test_tune_writes_no_advice_that_an_older_history_leaves_open() {
     run --runs 200 --since 2d --until "$(at 0)" "${fetch[@]}"
     forget_first_errors
     cp canary.yaml before.yaml
+    older+=(--comply counted-requests) # with plain bounds, there is advice for this service
     "$coalmine" tune app.yaml canary.yaml "${older[@]}" --output=json >json || [ $? = 1 ]
     has '.advice != null and .diff == "" and (.notKnown | test("% to .*--refresh"))'
     exits 3 "$coalmine" tune app.yaml canary.yaml "${older[@]}" --write

@@ -235,6 +235,7 @@ test_the_required_chance_is_that_of_catch() {
 }
 
 test_tune_keeps_an_incident_that_is_not_always_stopped() {
+    local fetch=("${fetch[@]}" --comply counted-requests) # with plain bounds, every higher threshold loses the incident
     canary uncertain "${errors/1m/2m}" 'stepWeights: [10, 25, 50]'
     sed -i 's/threshold: 3/threshold: 2/' canary.yaml
     exits 0 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h "${until[@]}" --runs 400
@@ -248,7 +249,7 @@ test_tune_keeps_an_incident_that_is_not_always_stopped() {
     exits 1 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h "${until[@]}" --runs 400 --refresh
     sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "no longer stop the incident of $(at 0 '%F %R')"
     sed -i 's/min: 99/min: 97/' canary.yaml
-    exits 0 "$coalmine" tune canary.yaml --history history.db --runs 400
+    exits 0 "$coalmine" tune canary.yaml --history history.db --runs 400 --comply counted-requests
     sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "the incident of $(at 0 '%F %R') .* advice does not protect it"
 }
 

@@ -76,9 +76,9 @@ for name in busy plain; do
     canary $name 270
     holds "$name: a bound above that stops none" '.falseRollbacks.p == 0' "${fetch[@]}"
 done
-# A check sees 90 s, so 30 requests. One of 7 s among them breaks the bound, and 1.5 such requests each come with a chance of 20 %.
+# With rate(), a check sees 90 s, so 30 requests. One of 7 s among them breaks the bound, and 1.5 such requests each come with a chance of 20 %.
 canary rare 200
-holds 'one slow request among few' '.falseRollbacks.p | . > 0.22 and . < 0.32' "${fetch[@]}"
+holds 'one slow request among few' '.falseRollbacks.p | . > 0.22 and . < 0.32' "${fetch[@]}" --comply counted-requests
 
 # A history has one histogram, and this quantile selects other series than the mean. So the mean is left out, and audit says so.
 canary busy 100
