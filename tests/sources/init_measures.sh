@@ -137,7 +137,6 @@ test_a_canary_from_flagger_gets_no_number_of_pods_and_no_forecast() {
     init 0 routes
     does_not_say 'gather=' # nor a metric whose windows would overlap without it
     does_not_say request-mean-duration
-    sed -i 's/name: web}, spec/name: web, annotations: {coalmine.dev\/judge.request-success-rate: threshold min-samples=5}}, spec/' deploy/canary.yaml
     init 1 routes --queries
     says 'before its pods are scraped'
     says 'Run `coalmine test`'
