@@ -416,6 +416,25 @@ START_TEST(a_budget_must_allow_an_eviction_at_the_autoscalers_minimum)
 }
 END_TEST
 
+START_TEST(two_canaries_of_one_old_primary_share_its_copies)
+{
+    char *before;
+
+    object(&RESOURCE_DISRUPTION_BUDGET, "podinfo", "maxUnavailable: 1, selector: " APP("podinfo"));
+    apply("{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: admin, namespace: "
+          "test}, spec: {provider: kubernetes, targetRef: {apiVersion: apps/v1, kind: Deployment, "
+          "name: podinfo}, service: {name: admin, port: 80}, analysis: {interval: 10s, threshold: "
+          "1, iterations: 1}}}");
+    install_as_flagger("kubernetes");
+    ck_assert_str_eq(opworld_status(&w, "admin", "phase"), "Initialized");
+    ck_assert_ptr_nonnull(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary"));
+    before = build_dup(shown(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary")));
+    opworld_run_for(&w, MINUTE);
+    ck_assert_str_eq(shown(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary")), before);
+    free(before);
+}
+END_TEST
+
 /* ---- permissions ---- */
 
 static void grant(const char *verbs)
@@ -645,6 +664,7 @@ static const struct test tests[] = {
     TEST(an_old_primary_gets_no_budget_that_blocks_every_drain),
     TEST(a_budget_must_allow_an_eviction_at_the_autoscalers_minimum),
     TEST(an_old_primary_keeps_no_copy_if_a_quota_admits_only_one),
+    TEST(two_canaries_of_one_old_primary_share_its_copies),
     TEST(a_permission_that_comes_late_cuts_no_caller_off),
     TEST(an_old_primary_gets_no_copy_while_one_is_refused),
     GROUP("stops", .setup = start, .teardown = teardown),
