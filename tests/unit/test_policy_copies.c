@@ -314,6 +314,22 @@ START_TEST(a_copy_follows_an_edit_in_every_state)
 }
 END_TEST
 
+static void install_istio(struct opworld *world)
+{
+    opworld_add_kind(world, &RESOURCE_ISTIO_AUTHORIZATION);
+    object(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo", "selector: " APP("podinfo"));
+}
+
+START_TEST(a_kind_that_is_installed_later_is_copied_within_an_hour)
+{
+    install("kubernetes");
+    w.later = install_istio;
+    w.later_ms = 2 * MINUTE;
+    opworld_run_for(&w, 62 * MINUTE);
+    ck_assert_ptr_nonnull(get(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo-primary"));
+}
+END_TEST
+
 START_TEST(a_team_that_names_the_primary_gets_no_copy)
 {
     network("podinfo", "podSelector: " BOTH ", " FROM("front"));
@@ -656,6 +672,7 @@ static const struct test tests[] = {
     TEST_TIMES(only_a_monitor_keeps_its_labels_and_only_a_new_primary_gets_one, 2),
     TEST(both_services_follow_the_destination_rule),
     TEST_TIMES(a_copy_follows_an_edit_in_every_state, 5),
+    TEST(a_kind_that_is_installed_later_is_copied_within_an_hour),
     TEST(a_team_that_names_the_primary_gets_no_copy),
     TEST_TIMES(a_copy_gives_way_to_the_users_own, 2),
     GROUP("old primaries", .setup = start, .teardown = teardown),
