@@ -18,7 +18,7 @@ canary() { # PROVIDER [SERVICE [SPEC]]; reads $steps and $notes
         metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}, ${3-}" >canary.yaml
 }
 finds() { # RULES: the warnings of `check` across objects
-    exits 0 "$coalmine" check ./*.yaml -o json
+    exits 0 "$coalmine" check --profile "${profile-default}" ./*.yaml -o json
     [ "$(jq -r '[.findings[] | select(.severity != "info").id | select(startswith("CM7"))] | sort | join(" ")' "$out")" = "$1" ] ||
         fail "expected '$1' in: $(cat "$out" ./*.yaml)"
 }
@@ -38,7 +38,8 @@ serve() { # FILE...: start a simulated cluster, write its kubeconfig, and set $u
     url=$(grep -o 'http://[0-9.:]*' <<<"$line")
 }
 create() { jq -n "{apiVersion: \"$1\", $3}" | curl -fsS "$url/apis/$1/$2" -H 'Content-Type: application/json' -d @-; } # VERSION PATH FIELDS
-flaggers_profile() { object apps/v1 Deployment coalmine 'template: {spec: {containers: [{name: coalmine, args: [--profile=flagger-1.44]}]}}' >operator.yaml; }
+# `init` reads the profile from the operator's Deployment, and `check` from its option.
+flaggers_profile() { object apps/v1 Deployment coalmine 'template: {spec: {containers: [{name: coalmine, args: [--profile=flagger-1.44]}]}}' >operator.yaml; profile=flagger-1.44; }
 release='{at: 10m, deploy: v2}' deletion='{at: 20m, delete: true}'
 
 test_a_single_writer_is_reported_and_not_rendered() {
@@ -311,7 +312,7 @@ test_lost_http2_or_tls_gets_a_warning() {
     table web "$(to test-web-80)" && finds ''
     flaggers_profile && finds CM776
     canary gloo '' 'upstreamRef: {apiVersion: gloo.solo.io/v1, kind: Upstream, name: test-web-80, namespace: test}' && finds ''
-    rm table.yaml operator.yaml && application 'name: grpc'
+    profile=default && rm table.yaml operator.yaml && application 'name: grpc'
     init 1 --provider gloo && says CM776
 }
 test_conditions_of_a_delegation_must_be_inherited() {

@@ -187,7 +187,7 @@ static bool read_options(const struct args *args, struct check_options *o)
     o->whole_cluster = from_cluster(args) && args_get(args, "namespace", NULL) == NULL;
     o->default_ns = args_get(args, "namespace", NULL);
     o->cluster_ns = from_cluster(args) ? o->default_ns : NULL;
-    o->copies_nothing = strcmp(args_get(args, "profile", "default"), "default") != 0;
+    o->copies_nothing = !profile_has(args, DEV_KEEP_SERVING);
     o->keeps_rates = !profile_has(args, DEV_COUNTED_REQUESTS);
     o->argo = args_has(args, "argo");
     if (o->argo && from_cluster(args)) {

@@ -130,6 +130,7 @@ static void add_findings(struct strbuf *out, const struct playing *p)
     const size_t len = strlen(p->yaml) - (file ? strlen(file->companions) : 0);
     struct check_options options = {.rps = file && !p->has_requests ? 0 : p->healthy.rps,
                                     .scrape_ms = p->healthy.scrape_ms,
+                                    .copies_nothing = !deviates(p, KEEP_SERVING),
                                     .keeps_rates = !deviates(p, COUNTED_REQUESTS),
                                     .objects_only = true};
     struct check *check = check_new(&options);

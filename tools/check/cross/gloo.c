@@ -254,7 +254,7 @@ static void check_protocol(const struct search *s)
 
     for (const struct compared *o; !protocol && (o = next_object(s, &list)) != NULL;)
         protocol = protocol_of_upstream(s, o);
-    if ((protocol != NULL || routes_to_discovered(s)) && !cross_has_flagger_profile(s->p))
+    if ((protocol != NULL || routes_to_discovered(s)) && !check_options(s->p->c)->copies_nothing)
         return; /* the operator copies the settings of that Upstream */
     if (protocol == NULL)
         protocol = protocol_of_service(s);

@@ -31,7 +31,7 @@ void cross_check_traefik(struct pass *p, const struct canary_record *cd)
     own = cross_service_port(cd, cross_apex_service(p, cd));
     said = cross_port_words(own, cd->service);
     if (port_only_implies_h2c(said.app_protocol, said.name) &&
-        (!keeps_scheme(p, cd) || cross_has_flagger_profile(p)))
+        (!keeps_scheme(p, cd) || check_options(p->c)->copies_nothing))
         check_find_at(p->c, check_rules[CM633].severity, CM633, cd->seat.file, number->line,
                       number->col, ".spec.service.port",
                       check_text(p->c,

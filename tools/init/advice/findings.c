@@ -200,15 +200,17 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
     struct strbuf *notes = &result->notes, *warnings = &result->warnings;
     struct check *old = app->former ? check_alone(node_to_json(app->former->root)) : NULL;
     const struct objects written = objects_of_text(in->all.arena, strbuf_str(canary));
+    const bool is_like_flagger = text_is(app_operator_option(app, "profile"), "flagger-1.44");
     const struct findings *found;
     struct strbuf lost = STRBUF_INIT;
     unsigned seen = 0;
     bool suggests_in_place;
 
-    in->check = or_abort(check_new(&(struct check_options){
-        .objects_only = true,
-        .copies_nothing = text_is(app_operator_option(app, "profile"), "flagger-1.44"),
-        .hands_over = app_removes_service(app)}));
+    in->check =
+        or_abort(check_new(&(struct check_options){.objects_only = true,
+                                                   .keeps_rates = is_like_flagger,
+                                                   .copies_nothing = is_like_flagger,
+                                                   .hands_over = app_removes_service(app)}));
     check_sources(in, app, &written);
     place_together(in, app->ns);
     (void)check_add(in->check, RESULT, strbuf_str(canary), canary->len);
