@@ -1,9 +1,11 @@
 /* Lives in which one answer decides the release: of a webhook, a window, a metric or a judge. */
 #include <string.h>
 
+#include "engine/least.h"
 #include "testbed/swarm/draft.h"
 
 #define SUCCESS_RATE "{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}"
+#define WINDOW_MS 60000      /* of that metric */
 #define LONG_WAITS_STREAM 22 /* of the seed's randomness */
 
 /* A webhook says no from the start or from some time on, and may say yes again later. */
@@ -99,11 +101,14 @@ static void judge_gathers(struct draft *d)
                      requests % 2 ? 0 : 100, requests);
 }
 
-/* Good and bad checks alternate. A statistical test may forgive some, and a fix may come. */
-static void metric_is_flaky(struct draft *d)
+/*
+ * Good and bad checks alternate. A statistical test may forgive some, and a fix may come. A step
+ * lies between two bad checks only if the good time fills the metric's window.
+ */
+static void metric_is_flaky(struct draft *d, bool fills_window)
 {
     static const char *const judges[] = {"consecutive k=2", "k-of-n k=3 n=5"};
-    int64_t at = (d->release_s + d->interval_s) * 1000 + 500;
+    int64_t at = (d->release_s + d->interval_s) * 1000 + 500, least_good_ms = 0;
 
     if (!d->judged && draft_chance(d, 30)) {
         d->judged = true;
@@ -113,10 +118,11 @@ static void metric_is_flaky(struct draft *d)
     if (draft_chance(d, 40))
         draft_happen(d, draft_under_way(d), "deploy: v15");
     for (int64_t times = draft_between(d, 1, 6); times > 0; times--) {
-        at += draft_between(d, 1, 2) * d->interval_s * 1000;
+        at += most(draft_between(d, 1, 2) * d->interval_s * 1000, least_good_ms);
         draft_happen(d, at, "metrics: {request-success-rate: 90}");
         at += d->interval_s * 1000;
         draft_happen(d, at, "metrics: {request-success-rate: 100}");
+        least_good_ms = fills_window ? WINDOW_MS : 0;
     }
 }
 
@@ -214,9 +220,11 @@ void draw_verdicts(struct draft *d, uint64_t seed)
     struct rng flaky = rng_init(seed, 0, 11);
 
     d->good = d->calm = false; /* v2 need not be promoted */
-    if (d->metrics.len == 0 && d->threshold > 1 && rng_chance(&flaky, 250000))
-        metric_is_flaky(d);
-    else if (rng_chance(&flaky, 150000))
+    if (d->metrics.len == 0 && d->threshold > 1 && rng_chance(&flaky, 250000)) {
+        metric_is_flaky(d, rng_chance(&flaky, 750000));
+        return; /* a long wait would hide its checks */
+    }
+    if (rng_chance(&flaky, 150000))
         deploy_at_closed_gate(d);
     else
         kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);
