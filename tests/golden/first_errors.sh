@@ -16,7 +16,7 @@ tells() { [[ $(unwrapped) == *"$1"* ]] || fail "expected '$1' in: $(cat "$out")"
 tells_before() { # TEXT LATER-TEXT
     [[ $(unwrapped) == *"$1"*"$2"* ]] || fail "expected '$1' before '$2' in: $(cat "$out")"
 }
-sweep() { exits 0 "$coalmine" sweep web.yaml --runs 2000 $rates "$@"; }
+sweep() { exits 0 "$coalmine" sweep web.yaml --runs 2000 "$rates" "$@"; }
 
 # ---- which metrics lose ----
 
@@ -108,7 +108,7 @@ test_sweep_says_it_above_the_table_in_json_and_in_the_report() {
     # A separate Monte Carlo stops 18% with ten routes.
     holds '.cells[1] | .firstErrors.caught == .rollback.p and (.firstErrors.caughtWithThoseSeries | . > 0.13 and . < 0.23)'
     mv "$out" whole
-    for i in 0 1 2; do "$coalmine" sweep web.yaml --runs 2000 $rates --rps 6,500 --errors 0.1%,3% -o json --shard $i/3 >$i.json; done
+    for i in 0 1 2; do "$coalmine" sweep web.yaml --runs 2000 "$rates" --rps 6,500 --errors 0.1%,3% -o json --shard $i/3 >$i.json; done
     "$coalmine" sweep --merge ./?.json | cmp whole -
 }
 test_the_series_are_those_of_each_pod_if_the_files_tell_the_pods() {
@@ -130,7 +130,7 @@ test_the_default_stops_more_and_ends_the_sentence() {
         service provider=$provider pods=10
         sweep --rps 2 --errors 5% -o json
         holds '.cells[0] | .rollback.p < 0.5 and has("firstErrors")'
-        rates='' sweep --rps 2 --errors 5% -o json
+        rates=--profile=default sweep --rps 2 --errors 5% -o json
         holds '.cells[0] | .rollback.p > 0.9 and (has("firstErrors") | not)'
     done
 }
@@ -139,10 +139,10 @@ test_the_remedy_fits_the_metric_and_the_profile() {
     sweep --rps 3 --errors 5%
     tells "$remedy"
     service notes='judge.request-success-rate: consecutive k=2'
-    rates='' sweep --rps 3 --errors 5%
+    rates=--profile=default sweep --rps 3 --errors 5%
     tells 'misses none with the default statistical test'
     service notes='series: http_request_duration_seconds histogram=native'
-    rates='' sweep --rps 3 --errors 5%
+    rates=--profile=default sweep --rps 3 --errors 5%
     tells 'A classic counter in place of the native histogram misses none.'
     service
     sweep --rps 3 --errors 5% --profile flagger-1.44
@@ -165,24 +165,24 @@ test_it_is_left_out_where_no_figure_moves() {
 }
 test_tune_says_it_in_a_comment_and_keeps_its_advice() {
     service provider=linkerd pods=3
-    exits 0 "$coalmine" tune web.yaml $rates --rps 3 --runs 2000 --set analysis.stepWeight=5,10
+    exits 0 "$coalmine" tune web.yaml "$rates" --rps 3 --runs 2000 --set analysis.stepWeight=5,10
     tells_before "$loss" 'Objective:'
     exits 1 grep -v '^#' <(grep 'rate()\|misses none' "$out")
-    exits 0 "$coalmine" tune web.yaml $rates --rps 3 --runs 2000 --set analysis.stepWeight=5,10 -o json
+    exits 0 "$coalmine" tune web.yaml "$rates" --rps 3 --runs 2000 --set analysis.stepWeight=5,10 -o json
     holds '.found and .firstErrors.caught == .settings[0].caught and .firstErrors.caughtWithThoseSeries < 0.9'
 }
 test_mutate_says_it_and_still_passes() {
     service interval=1m
-    exits 0 "$coalmine" mutate web.yaml $rates --rps 10 --runs 500
+    exits 0 "$coalmine" mutate web.yaml "$rates" --rps 10 --runs 500
     tells_before "$remedy" 'rolled back failed requests'
-    exits 0 "$coalmine" mutate web.yaml $rates --rps 10 --runs 500 -o json
+    exits 0 "$coalmine" mutate web.yaml "$rates" --rps 10 --runs 500 -o json
     holds '.firstErrors.errorRate == 0.02'
-    exits 0 "$coalmine" mutate web.yaml $rates --rps 500 --runs 500 -o json
+    exits 0 "$coalmine" mutate web.yaml "$rates" --rps 500 --runs 500 -o json
     holds 'has("firstErrors") | not'
 }
 test_audit_says_it_and_keeps_its_mark() {
     service interval=1m threshold=5
-    set -- web.yaml $rates --since 2d --runs 1000 --max-false-rollbacks 10%
+    set -- web.yaml "$rates" --since 2d --runs 1000 --max-false-rollbacks 10%
     exits 0 "$coalmine" audit "$@" --rps 5
     says '✓ shop/web'
     tells "$remedy"
@@ -195,16 +195,16 @@ test_diff_says_it_beside_the_verdict_if_the_rate_is_known() {
     service threshold=4
     mv web.yaml old.yaml
     service
-    exits 0 "$coalmine" diff old.yaml web.yaml $rates --runs 1000 --rps 3
+    exits 0 "$coalmine" diff old.yaml web.yaml "$rates" --runs 1000 --rps 3
     tells_before "$remedy" '<details>'
-    exits 0 "$coalmine" diff old.yaml web.yaml $rates --runs 1000 --rps 3 -o text
+    exits 0 "$coalmine" diff old.yaml web.yaml "$rates" --runs 1000 --rps 3 -o text
     tells "$remedy"
-    exits 0 "$coalmine" diff old.yaml web.yaml $rates --runs 1000 --rps 3 -o json
+    exits 0 "$coalmine" diff old.yaml web.yaml "$rates" --runs 1000 --rps 3 -o json
     holds '.firstErrors.caught == .b.sweep.cells[1].rollback.p and .verdicts.worse == 0'
-    exits 0 "$coalmine" diff old.yaml web.yaml $rates --runs 1000
+    exits 0 "$coalmine" diff old.yaml web.yaml "$rates" --runs 1000
     tells_before '<details>' "$remedy"
     service threshold=4 notes='series: istio'
-    exits 0 "$coalmine" diff old.yaml web.yaml $rates --runs 1000 --rps 3
+    exits 0 "$coalmine" diff old.yaml web.yaml "$rates" --runs 1000 --rps 3
     does_not_say 'rate()'
 }
 
@@ -213,14 +213,14 @@ test_diff_says_it_beside_the_verdict_if_the_rate_is_known() {
 # Most errors of 30 pods are first ones. A separate Monte Carlo promotes 41% of these releases.
 test_test_and_simulate_lose_them_unless_the_scrape_interval_is_0() {
     service pods=30 interval=1m
-    exits 0 "$coalmine" test web.yaml --rps 3 $rates
+    exits 0 "$coalmine" test web.yaml --rps 3 "$rates"
     grep -E 'chance decides: (3[6-9]|4[0-5]). of 1000 releases with 5% errors are promoted' "$out"
-    exits 0 "$coalmine" test web.yaml --rps 3 $rates --scrape-interval 0
+    exits 0 "$coalmine" test web.yaml --rps 3 "$rates" --scrape-interval 0
     says 'stops 50% errors, 5% errors'
     does_not_say 'chance decides'
-    exits 0 "$coalmine" simulate web.yaml $rates --rps 3 --errors 5%
+    exits 0 "$coalmine" simulate web.yaml "$rates" --rps 3 --errors 5%
     says 'chance decides'
-    exits 0 "$coalmine" simulate web.yaml $rates --rps 3 --errors 5% --scrape-interval 0
+    exits 0 "$coalmine" simulate web.yaml "$rates" --rps 3 --errors 5% --scrape-interval 0
     says Failed
     does_not_say 'chance decides'
 }

@@ -263,7 +263,7 @@ test_a_history_of_a_rate_is_fetched_again_once_the_canary_counts() {
     audit "${fetch[@]}"
     cp json of_rate
     sed -i 's/rate(\([^[]*\)\[{{ interval }}\])/(last_over_time(\1[{{ interval }}]) - last_over_time(\1[5m] offset {{ interval }}) >= 0 or last_over_time(\1[{{ interval }}]))/g' canary.yaml
-    run --runs 200 --history history.db
+    exits 0 "$coalmine" audit app.yaml canary.yaml --runs 200 --history history.db -o json
     says 'the history was fetched with rate() alone'
     audit "${fetch[@]}"
     has ".history.failed > 2 * $(jq .history.failed of_rate) and .notModelled == null"
