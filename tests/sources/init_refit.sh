@@ -209,9 +209,9 @@ test_what_would_make_the_canary_invalid_is_left_out() {
     sed -i '/judge[.]/d; /warm-up/d; /series:/,/^spec/{/^spec/!d}; /name: request-success-rate/,$d' deploy/canary.yaml
     add_metrics() { printf '      - {name: %s, query: max(queue_length), thresholdRange: {max: 9}}\n' "$@" >>deploy/canary.yaml; }
     add_metrics a b c d e f
-    refit 0 same
+    refit 0 same --queries # each of these metrics needs a statistical test
     says 'left out    the new request-mean-duration, because only the first 8 metrics'
-    says 'added       request-success-rate min: 99'
+    says 'added       success-rate min: 99'
     add_metrics g h
     refit 0 same
     says 'left out    the new request-success-rate'
@@ -410,7 +410,7 @@ test_the_summary_of_a_chart_fits_on_one_screen() {
         helm template web ./web -n first --set "$values,livenessProbe.httpGet.path=/healthz,readinessProbe.httpGet.path=/healthz" >rendered.yaml
         for mode in '' --in-place; do
             TERM=xterm SHELL=/bin/sh script -qec "stty cols 80; coalmine init rendered.yaml -n first $mode --prometheus http://$address >canary.yaml" /dev/null </dev/null | tee screen
-            grep -q max-wait screen
+            grep -q 'Where environments differ' screen
             [ "$(tr -d '\r' <screen | fold -w 80 | wc -l)" -lt 24 ] # the prompt needs a line
         done
     done
