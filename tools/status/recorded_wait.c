@@ -267,7 +267,7 @@ static const char *advice_for(const struct outlook *o)
     if (o->waiting.what == FOR_REQUESTS && has_min_samples(&o->canary.spec) &&
         o->last_check.message &&
         event_text_read(&o->canary.spec, o->last_check.message).id == EVENT_M_WAIT)
-        return "send traffic, or lower min-samples in the annotation of the metric's judge";
+        return "send traffic, or remove min-samples from the annotation of the metric's judge";
     return *advice ? advice : NULL;
 }
 
