@@ -66,7 +66,7 @@ each_way() {
 }
 
 test_check_finds_the_canary_of_the_scenarios() {
-    each_way before 0 '0 errors' check
+    each_way before 0 'no findings' check
 }
 test_the_simulations_take_the_traffic_of_the_series() {
     each_way before 0 '37 req/s' test --require-expect
