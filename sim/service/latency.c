@@ -8,6 +8,7 @@
 #define Z99 2.3263478740408408
 #define Z_FAR 8.3      /* the normal distribution has less than a rounding error beyond it */
 #define SIGMA_MOST 8.0 /* the mean of a steeper piece would lose its precision */
+#define OUTLIER_FACTOR 1.5 /* leaves room for rounded percentiles */
 
 /* ---- making one ---- */
 
@@ -29,11 +30,31 @@ static double normal_quantile(double q)
     return q == 0.99 ? Z99 : real_normal_quantile(q);
 }
 
+/*
+ * Is p100 the slowest request that somebody has measured, rather than the edge of a bucket? Within
+ * a bucket, the line up to p99 would go on to that edge.
+ */
+static bool ends_with_outlier(const struct latency *l)
+{
+    const uint32_t p99 = l->count - 3;
+    double per_percent_ms;
+
+    if (l->count < 4 || l->q[p99] != 0.99 || l->q[p99 + 1] < 1)
+        return false;
+    per_percent_ms = (l->ms[p99] - l->ms[p99 - 1]) / (l->q[p99] - l->q[p99 - 1]) / 100;
+    return l->ms[p99 + 1] > OUTLIER_FACTOR * (l->ms[p99] + per_percent_ms);
+}
+
 void latency_make_curve(struct latency *l)
 {
-    const uint32_t last = l->count - 1;
+    uint32_t last;
     double median_ms;
 
+    if (ends_with_outlier(l)) {
+        l->count--;
+        l->ms[l->count - 1] = l->ms[l->count - 2];
+    }
+    last = l->count - 1;
     if (l->count < 3 || l->q[last - 1] >= 1 || l->ms[1] <= 0)
         return;
     median_ms = latency_quantile(l, 0.5);

@@ -30,7 +30,8 @@ struct latency latency_log_normal(double median_ms, double p99_ms);
 /*
  * Join the knots by pieces of log-normal distributions, and add a tail beyond p99. The last knot
  * must repeat the time of the highest percentile at the share 1. A latency that states p100 is a
- * complete histogram, and keeps its straight lines.
+ * complete histogram, and keeps its straight lines. But a p100 that jumps away from p99 is a single
+ * request, and is left out.
  */
 void latency_make_curve(struct latency *l);
 /*

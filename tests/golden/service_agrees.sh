@@ -11,7 +11,7 @@ errors=0 # of the new version
 margin=5 # percent; chance moves a value by less than 2% at this traffic
 modes=(router pods in-place)
 measures=(mean 50 90 95 99)
-declare pods interval threshold weights median_ms spread source states_mean metric # see draw
+declare pods interval threshold weights median_ms spread source states_mean metric edges # see draw
 
 pick() { # VARIABLE VALUE...: draw one of the values
     state=$(((state * 1103515245 + 12345) % 2147483648))
@@ -31,6 +31,7 @@ draw() { # SEED: any 15 seeds in a row have each measure in each mode
     pick source file file option
     pick metric built-in built-in template
     pick states_mean 0 1
+    pick edges '' '"+Inf", "0.025", "0.1", "0.3", "1", "3", "30"'
     options=(--rps "$rps")
     [ "$source" = file ] || options+=(--latency "${median_ms}ms,$((median_ms * spread))ms")
 }
@@ -65,7 +66,7 @@ apiVersion: coalmine.dev/v1alpha1
 kind: MetricSeries
 metadata: {name: web, namespace: test}
 spec: {requests: $rps, latency: {p50: ${median_ms}ms, p99: $((median_ms * spread))ms$mean}, series: [{name: http_seconds_count, labels: {$labels}},
-  {name: http_seconds_sum, labels: {$labels}}, {name: http_seconds_bucket, labels: {$labels, le: []}}]}
+  {name: http_seconds_sum, labels: {$labels}}, {name: http_seconds_bucket, labels: {$labels, le: [$edges]}}]}
 END
 }
 template() {
@@ -134,9 +135,9 @@ ask_explain() {
     exits 0 "$coalmine" explain app.yaml -o json
     jq -r '"promoted \(.[0].tookMs / 1000 | round)"' "$out"
 }
-ask_prove() {
+ask_prove() { # without its waits for requests and for a late store
     exits 0 "$coalmine" prove app.yaml --mishaps 0 --no-stories -o json
-    jq -e '.[0].claims[] | select(.id == "done-within") | .ms / 1000' "$out"
+    jq -e '.[0].claims[] | select(.id == "done-within") | (.ms - (.waitMs // 0)) / 1000' "$out"
 }
 
 start_dashboard() {
@@ -188,8 +189,8 @@ compare_seed() {
     # `test` fails no Canary for a mean that nobody has stated.
     [[ $source == option || $measure$states_mean == mean0 ]] || commands+=(test)
     value=$(read_value)
-    # A percentile of --latency is read in buckets.
-    if [ "$source" = file ] || [ "$measure" = mean ]; then
+    # A percentile is read in buckets if the file lists them, and with --latency.
+    if [ "$source$edges" = file ] || [ "$measure" = mean ]; then
         awk -v a="$value" -v b="$(true_value)" 'BEGIN { exit !(a > 0.999 * b && a < 1.001 * b) }' || differ "it reads $value, not $(true_value)"
     fi
     write_files "$(percent_of $((100 - margin)) "$value")"
@@ -209,6 +210,29 @@ test_every_command_gives_one_verdict_and_one_duration() {
     start_dashboard
     for seed in ${SEEDS-$(seq "$seed_count")}; do compare_seed; done >differences
     [ ! -s differences ] || fail "$(cat differences)"
+}
+
+# ---- unusual percentiles ----
+
+with_latency() { # LATENCY BOUND_MS: on p99
+    seed=3 && draw "$seed"
+    source=file measure=99 edges='' states_mean=0 options=(--rps 200)
+    write_files "$2"
+    sed -i "s/latency: {p50[^}]*}/latency: {$1}/" app.yaml
+}
+test_the_slowest_request_changes_no_verdict() {
+    with_latency 'p50: 40ms, p99: 400ms, p100: 3s' 600
+    equals "$(compare 'p100' promoted simulate sweep test)" ''
+}
+test_the_edge_of_the_last_bucket_is_kept() { # All requests take 100 to 250ms, so p75 is 212.5ms.
+    with_latency 'p50: 175ms, p90: 235ms, p95: 242.5ms, p99: 248.5ms, p100: 250ms' 1000
+    sed -i 's/percentile=99/percentile=75/; s/quantile(0.99/quantile(0.75/' app.yaml
+    ask_simulate >/dev/null
+    is_within "$(jq -c '[.. | objects | select(.kind == "check") | .value] | [last + 0]' "$out")" 212.4 212.6
+}
+test_a_median_of_zero_keeps_the_latency() {
+    with_latency 'p50: 0ms, p99: 100ms' 80
+    equals "$(compare 'p50 0ms' rolled-back simulate sweep test)" ''
 }
 
 # ---- the Canary of init ----

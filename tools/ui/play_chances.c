@@ -46,8 +46,8 @@ static int play_many(const struct playing *p, const struct release *release,
     int rc;
 
     plan.model.slowdown = play_slowdown(p, release->p99_ms);
-    plan.model.latency_counts = p->healthy.is_measured;
     whatif_model_healthy(&plan.model, &p->healthy);
+    plan.model.latency_counts = p->healthy.is_measured && !plan.model.listed_buckets;
     plan.model.old_errors = PLAY_GOOD_ERRORS;
     rc = whatif_run(&plan, &results, &count);
     if (rc != 0)

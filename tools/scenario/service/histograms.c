@@ -2,7 +2,9 @@
 
 #include <string.h>
 
+#include "adapters/base/arena.h"
 #include "adapters/metrics/promql/exporters.h"
+#include "adapters/metrics/queries/query_meaning.h"
 #include "engine/num.h"
 #include "tools/scenario/service/known_series.h"
 
@@ -22,7 +24,7 @@ static bool lists_other_edge(const struct known_family *f, const struct proxy_bu
 
 struct histograms histograms_begin(const struct known_series *known)
 {
-    struct histograms h = {0};
+    struct histograms h = {.known = known};
 
     for (const char **name = known ? known->names : NULL; name && *name; name++) {
         const struct exporter *e = exporter_of_series(*name);
@@ -51,4 +53,55 @@ enum bucket_set histograms_buckets(const struct histograms *h)
         if (h->read == 1u << set && !(h->changed & h->read))
             return set;
     return BUCKETS_ISTIO;
+}
+
+/* Returns NULL if the MetricSeries lists no edge of the series, or more than a model keeps apart.
+ */
+static const struct proxy_buckets *
+listed_buckets(struct arena *arena, const struct known_series *known, const char *name)
+{
+    const struct known_family *f = known && name ? known_family_of(known, name) : NULL;
+    const char *const *le = f ? known_values_of(f, "le") : NULL;
+    struct proxy_buckets *b = le && *le ? arena_alloc(arena, sizeof *b) : NULL;
+    double *edges = b ? arena_alloc(arena, MODEL_BUCKETS * sizeof *edges) : NULL;
+    double unit_ms, edge;
+
+    if (!edges)
+        return NULL;
+    unit_ms = f->unit_ms > 0 ? f->unit_ms : query_name_unit_ms(name);
+    *b = (struct proxy_buckets){"your histogram", edges, 0};
+    for (; *le && b->count < MODEL_BUCKETS; le++) {
+        uint32_t at;
+
+        if (!num_parse(*le, strlen(*le), &edge) || !num_is_finite(edge) || edge * unit_ms <= 0 ||
+            buckets_have_edge(b, edge * unit_ms))
+            continue;
+        at = buckets_edges_up_to(b, edge * unit_ms);
+        memmove(&edges[at + 1], &edges[at], (b->count++ - at) * sizeof *edges);
+        edges[at] = edge * unit_ms;
+    }
+    return b->count > 0 && b->count < MODEL_BUCKETS ? b : NULL;
+}
+
+static bool have_same_edges(const struct proxy_buckets *a, const struct proxy_buckets *b)
+{
+    for (uint32_t i = 0; i < a->count; i++)
+        if (!buckets_have_edge(b, a->bounds_ms[i]))
+            return false;
+    return a->count == b->count;
+}
+
+void histograms_add_series(struct histograms *h, struct arena *arena, const char *name)
+{
+    const struct proxy_buckets *b = listed_buckets(arena, h->known, name);
+
+    if (!b || (h->listed && !have_same_edges(h->listed, b)))
+        h->reads_others = true;
+    else
+        h->listed = b;
+}
+
+const struct proxy_buckets *histograms_listed(const struct histograms *h)
+{
+    return h->reads_others ? NULL : h->listed;
 }
