@@ -271,8 +271,8 @@ static void share_changed(struct judge *j, int share)
 
 static bool is_healthy(const struct judge *j)
 {
-    return j->plot->fault == FAULT_NONE && !j->plot->partner_is_bad && j->release.is_first &&
-           !j->push_is_unseen;
+    return (j->plot->fault == FAULT_NONE || j->plot->fault == FAULT_QUIET) &&
+           !j->plot->partner_is_bad && j->release.is_first && !j->push_is_unseen;
 }
 
 static void phase_seen(struct judge *j, const char *phase)

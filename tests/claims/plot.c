@@ -327,6 +327,7 @@ void plot_draw(const struct target *t, const struct proof *proof, struct rng *rn
                struct plot *ret_plot, struct strbuf *out)
 {
     const struct spec *s = &t->canary.spec;
+    const struct claim *healthy = proof_claim(proof, "done-within");
     struct writing w = {.spec = s, .rng = rng, .plot = ret_plot};
     ms_t interval_ms = s->analysis.interval_ms, release_ms = pace_release_ms(s);
 
@@ -334,6 +335,8 @@ void plot_draw(const struct target *t, const struct proof *proof, struct rng *rn
     draw_hooks(&w);
     if (ret_plot->hooks_are_slow)
         release_ms = time_of(proof, "done-within", release_ms);
+    if (ret_plot->hooks_are_slow && healthy && healthy->value == release_ms)
+        release_ms -= healthy->clocked_ms; /* events must fall into a release that does not wait */
     ret_plot->v3_is_bad = has_metric_that_fails(s);
     ret_plot->partner_is_bad = s->group && one_in(rng, 3);
     ret_plot->partner_is_slower = s->group && one_in(rng, 2);
