@@ -79,6 +79,8 @@ done
 # With rate(), a check sees 90 s, so 30 requests. One of 7 s among them breaks the bound, and 1.5 such requests each come with a chance of 20 %.
 canary rare 200
 holds 'one slow request among few' '.falseRollbacks.p | . > 0.22 and . < 0.32' "${fetch[@]}" --comply counted-requests
+# Counts see 40 requests with two slow ones, which makes 36 %. The wait for 100 requests then fails only if two more are slow.
+holds 'the last wait adds few chances' '.falseRollbacks.p | . > 0.3 and . < 0.5' "${fetch[@]}"
 
 # A history has one histogram, and this quantile selects other series than the mean. So the mean is left out, and audit says so.
 canary busy 100
