@@ -110,8 +110,8 @@ struct clocked_wait clocked_in_any_release(const struct graph *g)
 }
 
 /*
- * The deadline runs after the clock has ended the other waits. But each of its ticks may find no
- * ready pod, which starts the wait for a first value again.
+ * The deadline runs after the clock has ended the other waits. But a tick just before that end may
+ * find no ready pod, which starts the wait for a first value again.
  */
 struct clocked_wait clocked_without_result(const struct graph *g)
 {
@@ -121,7 +121,7 @@ struct clocked_wait clocked_without_result(const struct graph *g)
         counts_after_warm_up(s) ? pace_warm_up_checks(s) * s->analysis.interval_ms : 0;
 
     w.ms = delay_sum(most(counted_delay(g, cold_ms + COUNTED_WAIT_MS, 1), store_delay(g)),
-                     times(s->lacks_pods ? 0 : spec_unjudged_checks(s), first_value_delay(g)));
+                     s->lacks_pods ? 0 : counted_delay(g, counted_early_ms(s, 0), 0));
     if (w.for_requests && g->options->mishaps == 0) /* no tick of that search uses the deadline */
         w.ms = delay_sum(w.ms, times(spec_unjudged_checks(s), waiting_tick_ms(&s->analysis)));
     return w;
