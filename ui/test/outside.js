@@ -18,6 +18,15 @@ function forward(request, response, to) {
   request.pipe(onward);
 }
 
+/** The number that a query gets from a busy service with this success rate. */
+function answerTo(query, rate) {
+  if (query === "vector(1)") return 1;
+  if (query === "vector(time())") return Date.now() / 1000;
+  if (query.includes("histogram_quantile")) return 230;
+  if (query.includes(" / ")) return rate;
+  return /response_code=~?"0"/.test(query) ? 0 : 10_000; // each request is answered, and no single one decides
+}
+
 /**
  * `values` are the success rates that queries naming an application get; "none": there are none, "error": no answer.
  * `loadtester` is known later than the address that the programs are given.
@@ -35,7 +44,7 @@ export async function outside(values) {
     const query = url.searchParams.get("query") ?? new URLSearchParams(await read(request)).get("query") ?? "";
     const name = Object.keys(values).find((name) => query.includes(name));
     const rate = query.includes("-primary") ? 99.9 : (values[name] ?? 99.9); // only the new version is bad
-    const value = query.includes("histogram_quantile") ? 230 : query === "vector(1)" ? 1 : rate;
+    const value = answerTo(query, rate);
     const result = values[name] === "none" ? [] : [{ metric: {}, value: [Date.now() / 1000, String(value)] }];
     response.statusCode = values[name] === "error" ? 503 : 200;
     response.setHeader("Content-Type", "application/json");
