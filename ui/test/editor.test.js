@@ -224,3 +224,18 @@ test("a database is not opened as a Canary, and no flight record is ignored", as
   await folder.launch("--record", "missing.db", "cart.yaml").find(/warning: --record missing\.db: No such file/);
   assert.equal((await folder.verb("report", "copied.db", "-o", "report.html")).code, 0);
 });
+
+test("the odds stand in place of a verdict that chance decides", async (t) => {
+  // Almost 1% of the requests exceed the bound on p99, and one failed check rolls the release back.
+  const series = {
+    apiVersion: "coalmine.dev/v1alpha1",
+    kind: "MetricSeries",
+    metadata: { name: "cart", namespace: "prod" },
+    spec: { requests: 20, latency: { p50: "100ms", p99: "470ms" }, series: [] },
+  };
+  const folder = folderOf(t, { "cart.yaml": [...cart({ threshold: 1 }), series] });
+  assert.match((await folder.verb("simulate", "cart.yaml")).said, /chance decides/);
+  const page = await visit(folder.serve("cart.yaml"));
+  await makeHealthy(page);
+  await page.getByText(/The release below has average requests, and is promoted .* after the start/).waitFor();
+});

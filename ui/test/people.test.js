@@ -245,8 +245,7 @@ test("tune a policy, and hand it on in a link", async () => {
   await page.getByText(/Rolled back .* after the start;/).waitFor(); // as it was measured
   await page.getByRole("columnheader", { name: "would have been" }).waitFor();
   await page.getByRole("slider", { name: /Error rate/ }).press("Home");
-  // One failed check rolls it back, and the first may come before the first scrape. So chance decides.
-  await page.getByText(/The release below has average requests, and is promoted .* after the start/).waitFor();
+  await page.getByText(/Promoted .* after the start/).waitFor();
   await page.getByRole("slider", { name: /Error rate/ }).press("End");
   await page.getByText(/Rolled back .* after the start;/).waitFor();
 

@@ -40,7 +40,7 @@ test("a sweep's report has the time of the pods, and names its own database", as
 
 test("a sweep's tables show the rate at which each setting does worst", async (t) => {
   const folder = folderOf(t, { "cart.yaml": application("cart", { interval: "1m", stepWeight: 10, maxWeight: 50 }) });
-  const grid = "--set analysis.threshold=1,2,3,5,8 --rps 1,5,20,100 --errors 0.5%,5% --runs 400";
+  const grid = "--set analysis.threshold=1,2,3,5,8 --rps 1,5,20,100 --errors 0.5%,5% --runs 400 --comply counted-requests";
   const { cells } = JSON.parse(await succeeds(folder, `sweep cart.yaml ${grid} -o json --db grid.db`));
   const worst = (threshold, release, ending) => {
     const rows = cells.filter((cell) => cell.set["analysis.threshold"] === threshold && cell.release === release);
