@@ -195,7 +195,6 @@ test("a read-only dashboard says that it cannot follow a link to an action", asy
   const page = await tab(browser);
   await page.goto(`${own.page}&at=/rollout/prod/cart?do=abort`);
   await page.getByText("This dashboard is read-only.").waitFor();
-  await page.getByText("Abort: not possible here.").waitFor(); // it comes with the Canary, in a later answer
   await redrawn(page);
   assert.ok(await page.getByText("Abort: not possible here.").isVisible());
 });
