@@ -202,7 +202,9 @@ class Cli:
     def run(self, name, *words):
         done = subprocess.run([self.program, *words], text=True, capture_output=True, stdin=subprocess.DEVNULL,
                               cwd=f'{self.folder}/{name}', env={**os.environ, 'KUBECONFIG': os.devnull})
-        if done.returncode not in (0, 1):
+        # The recorded faults have no new pods, so an incident gets exit 3, "No release", beside its replay.
+        is_replayed = done.returncode == 3 and '--incident' in words and done.stdout
+        if done.returncode not in (0, 1) and not is_replayed:
             print(f'{name}: coalmine {words[0]} exits {done.returncode}: {done.stderr}', file=sys.stderr)
         return done
 
