@@ -78,5 +78,22 @@ test_the_simulator_holds_the_release_unless_it_complies() {
     does_not_say 'No release of'
     says promoted
 }
+test_check_follows_the_profile() {
+    declared contour
+    exits 0 "$coalmine" check --profile flagger-1.44 canary.yaml
+    says CM313
+    does_not_say 'starts no release'
+}
+test_an_application_can_say_that_its_series_sees_failed_calls() {
+    local route='gatewayRefs: [{name: public}], appProtocol: grpc'
+    SERVICE=$route declared gatewayapi:v1; is_held
+    SERVICE=$route ANNOTATIONS='coalmine.dev/series: "http_request_duration_seconds_count good=2*,3*,4*"' declared gatewayapi:v1; starts
+}
+test_a_quick_revert_starts() {
+    ANNOTATIONS='coalmine.dev/quick-revert: 1h' declared contour
+    echo '{canary: canary.yaml, until: 30m, expect: {states: [{at: 9m, promoted: v2}, {at: 11m30s, phase: Waiting}], phase: Succeeded, promoted: v1},
+      timeline: [{at: 0s, deploy: v2}, {at: 2m, command: promote}, {at: 10m, deploy: v3}, {at: 12m, deploy: v1}]}' >revert
+    exits 0 "$coalmine" test revert
+}
 
 run_cases
