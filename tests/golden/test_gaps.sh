@@ -227,4 +227,11 @@ test_a_slow_release_ends_within_the_default_limit() {
     exits 0 "$coalmine" test .
 }
 
+test_a_canary_that_starts_no_release_fails_and_is_no_gap() {
+    canary "$rate" | sed 's/istio/traefik/; s/port: 80/&, appProtocol: grpc/' >c.yaml
+    echo 'ignore: [{id: CM313, reason: known}, {id: CM318, reason: known}]' >.coalmine.yaml
+    exits 1 "$coalmine" test c.yaml
+    says 'FAILED shop/cart: starts no release, because request-success-rate cannot see failed gRPC calls'
+}
+
 run_cases
