@@ -194,4 +194,12 @@ test_simulate_plays_a_scenario_of_the_given_manifests_once() {
     does_not_say 'what happened'
 }
 
+test_an_empty_answer_that_waits_is_no_failed_query() {
+    project 's/interval: 1m$/interval: 30s/'
+    printf '%s\n' 'canary: ../my chart' 'metrics: {request-success-rate: _}' >tests/silent.yaml
+    exits 0 coalmine simulate tests/silent.yaml
+    says '… request-success-rate no value'
+    does_not_say 'request-success-rate query failed'
+}
+
 run_cases
