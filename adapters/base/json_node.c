@@ -256,6 +256,41 @@ static const char *const names[] = {
     "began",
     "before",
     "after",
+    "images",
+    "policies",
+    "versions",
+    "revision",
+    "installation",
+    "configs",
+    "lastStep",
+    "trafficSince",
+    "production",
+    "gatherSince",
+    "gatherEarly",
+    "unstamped",
+    "sizesTarget",
+    "own",
+    "release",
+    "canary",
+    "objects",
+    "values",
+    "seconds",
+    "to",
+    "redo",
+    "since",
+    "request-success-rate",
+    "request-duration",
+    "resource",
+    "verb",
+    "resourceAttributes",
+    "allowed",
+    "coalmine.dev/own-bytes",
+    "coalmine.dev/values",
+    "coalmine.dev/settings",
+    "coalmine.dev/deletion",
+    "coalmine.dev/weight-by",
+    "deployment.kubernetes.io/max-replicas",
+    "deployment.kubernetes.io/desired-replicas",
     "ns", /* this and the rest: adapters/router/reach.h */
     "parents",
     "form",
@@ -266,7 +301,7 @@ static const char *const names[] = {
 #define SLOTS 1024u /* a power of two */
 
 /* Filled once before main, read only from then on. */
-static uint8_t slots[SLOTS]; /* index into names, 0 = empty */
+static uint16_t slots[SLOTS]; /* index into names, 0 = empty */
 static uint8_t name_lengths[NAME_COUNT];
 
 static size_t name_hash(const char *s, size_t len)
@@ -293,13 +328,13 @@ static const char *name_find(const char *s, size_t len)
 
 __attribute__((constructor)) static void json_node_init(void)
 {
-    _Static_assert(NAME_COUNT < 256, "a slot is one byte");
+    _Static_assert(NAME_COUNT < SLOTS / 2, "most slots must stay empty");
     for (size_t n = 1; n < NAME_COUNT; n++) {
         size_t len = strlen(names[n]), i = name_hash(names[n], len);
 
         while (slots[i] != 0)
             i = (i + 1) & (SLOTS - 1);
-        slots[i] = (uint8_t)n;
+        slots[i] = (uint16_t)n;
         name_lengths[n] = (uint8_t)len;
     }
 }

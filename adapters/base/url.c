@@ -8,6 +8,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/gotext.h"
+#include "adapters/base/plain.h"
 
 const char *url_after_scheme(const char *text)
 {
@@ -182,15 +183,24 @@ static const char *read_scheme(struct arena *arena, const char **rest, struct ur
     return NULL;
 }
 
+static bool has_control_character(const char *text)
+{
+    const size_t len = strlen(text);
+
+    for (size_t i = plain_bytes(text, len); i < len; i++) { /* a query may have kilobytes */
+        if ((unsigned char)text[i] < 0x20)
+            return true;
+    }
+    return memchr(text, 0x7f, len) != NULL;
+}
+
 static const char *parse(struct arena *arena, const char *text, struct url *u)
 {
     const char *rest = text, *bad, *question;
     char *before;
 
-    for (const char *c = text; *c; c++) {
-        if ((unsigned char)*c < 0x20 || *c == 0x7f)
-            return "net/url: invalid control character in URL";
-    }
+    if (has_control_character(text))
+        return "net/url: invalid control character in URL";
     bad = read_scheme(arena, &rest, u);
     if (bad)
         return bad;

@@ -45,7 +45,7 @@ static bool event_type(const char *text, enum watch_event *ret)
     size_t i;
 
     for (i = 0; text && i < sizeof names / sizeof names[0]; i++) {
-        if (strcmp(text, names[i]) == 0) {
+        if (text[0] == names[i][0] && strcmp(text, names[i]) == 0) {
             *ret = (enum watch_event)i;
             return true;
         }
@@ -295,9 +295,11 @@ static bool on_event(void *ctx, enum watch_event type, cJSON *object)
 static bool on_bytes(void *ctx, const char *bytes, size_t len)
 {
     struct reflector *w = ctx;
-    char why[256] = "";
-    int r = watch_decoder_feed(w->decoder, bytes, len, on_event, w, why, sizeof why);
+    char why[256];
+    int r;
 
+    why[0] = '\0';
+    r = watch_decoder_feed(w->decoder, bytes, len, on_event, w, why, sizeof why);
     if (r == 0)
         return true;
     if (r != -ECANCELED) {
