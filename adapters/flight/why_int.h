@@ -18,6 +18,7 @@ struct explaining {
     struct arena *arena;
     struct why *why;
     bool withholds_quotes; /* as in why_about */
+    bool skips_queries;    /* the caller reads no check's query, which is costly to render */
     struct why_value *values;
     size_t value_count, value_cap;
     const struct release_tick *tick; /* the one that is played */
