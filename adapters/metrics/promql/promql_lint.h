@@ -31,5 +31,10 @@ typedef void promql_on_finding(void *ctx, const struct promql_finding *finding);
  */
 bool promql_lint(struct arena *arena, const char *text, size_t len, promql_on_finding *on_finding,
                  void *ctx);
+/* Do the work of promql_lint() and promql_tree() in one pass. The tree is only set for good text.
+ */
+struct promql_tree;
+bool promql_lint_tree(struct arena *arena, const char *text, size_t len,
+                      struct promql_tree **ret_tree);
 
 #endif

@@ -22,6 +22,8 @@ struct parser {
 
 bool span_is(struct span a, const char *word)
 {
+    if (a.len > 0 && a.s[0] != word[0])
+        return false;
     return a.len == strlen(word) && memcmp(a.s, word, a.len) == 0;
 }
 
