@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/json_scan.h"
 #include "adapters/operator/pause_all.h"
 #include "adapters/operator/stored.h"
 
@@ -50,6 +51,32 @@ static bool is_exception(const struct http_request *req, const cJSON *body,
            !deviations_have(&deviations, DEV_SAFE_SHARING);
 }
 
+/* Move to the value of the next object's member `name`, if only scalars stand before it. */
+static bool enter_member(struct json_scanner *s, const char *name)
+{
+    struct json_token t;
+
+    if (!json_scan_value(s, &t) || t.kind != TOKEN_OBJECT)
+        return false;
+    for (bool first = true; json_scan_member(s, first, &t); first = false) {
+        if (t.len == strlen(name) && memcmp(t.text, name, t.len) == 0)
+            return true;
+        if (!json_scan_value(s, &t) || t.kind == TOKEN_OBJECT || t.kind == TOKEN_ARRAY)
+            break;
+    }
+    return false;
+}
+
+/* Most bodies have their resourceVersion near the start, and need not be parsed whole. */
+static bool begins_with_version(const struct http_request *req)
+{
+    struct json_scanner s = {.at = req->body, .end = req->body + req->body_len};
+    struct json_token version;
+
+    return enter_member(&s, "metadata") && enter_member(&s, "resourceVersion") &&
+           json_scan_value(&s, &version) && version.kind == TOKEN_STRING && version.len > 0;
+}
+
 bool request_lacks_precondition(const struct http_request *req, struct deviations deviations)
 {
     const bool deletes = has_method(req, "DELETE");
@@ -58,6 +85,8 @@ bool request_lacks_precondition(const struct http_request *req, struct deviation
     bool lacks;
 
     if (!deletes && !has_method(req, "PUT") && !has_method(req, "PATCH"))
+        return false;
+    if (!deletes && req->body && begins_with_version(req))
         return false;
     body = req->body ? json_parse(req->body, req->body_len, NULL) : NULL;
     given = json_get(body, deletes ? "preconditions" : "metadata");
