@@ -41,20 +41,19 @@ void timeline_begin(struct timeline *t, const struct timeline_title *title)
 
 static void add_bar(const struct timeline *t, struct strbuf *out, int weight)
 {
-    int halves = (weight * BAR_CELLS * 2 + 50) / 100;
+    int halves = weight > 0 ? (weight * BAR_CELLS * 2 + 50) / 100 : 0;
 
     if (weight > 0 && halves == 0)
         halves = 1;
     if (halves > BAR_CELLS * 2)
         halves = BAR_CELLS * 2;
     timeline_ink(t, out, INK_CYAN);
-    for (int i = 0; i < BAR_CELLS; i++) {
-        int left = halves - i * 2;
-
-        if (left == 0)
-            timeline_ink(t, out, INK_DIM);
-        strbuf_adds(out, left >= 2 ? "█" : left == 1 ? "▌" : "░");
-    }
+    strbuf_add(out, "██████████", (size_t)(halves / 2) * strlen("█"));
+    if (halves % 2 == 1)
+        strbuf_adds(out, "▌");
+    else if (halves < BAR_CELLS * 2)
+        timeline_ink(t, out, INK_DIM);
+    strbuf_add(out, "░░░░░░░░░░", (size_t)(BAR_CELLS - (halves + 1) / 2) * strlen("░"));
     timeline_ink(t, out, INK_NONE);
     strbuf_addc(out, ' ');
     part_int(out, weight, 3);
