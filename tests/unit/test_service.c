@@ -18,9 +18,10 @@ static const struct latency stated[] = {
     {.count = 5, .q = {0, 0.1, 0.6, 0.999, 1}, .ms = {0, 5, 50, 700, 700}},
     {.count = 4, .q = {0, 0.5, 0.9, 1}, .ms = {0, 80, 200, 200}},
     {.count = 3, .q = {0, 0.99, 1}, .ms = {0, 240, 240}},
-    {.count = 5, .q = {0, 0.5, 0.99, 1, 1}, .ms = {0, 80, 240, 500, 500}},
+    {.count = 5, .q = {0, 0.5, 0.99, 1, 1}, .ms = {0, 80, 240, 300, 300}},
+    {.count = 5, .q = {0, 0.5, 0.99, 1, 1}, .ms = {0, 80, 240, 3000, 3000}},
 };
-enum { TWO_PERCENTILES, UP_TO_P90 = 3, ONLY_P99, WITH_P100 };
+enum { TWO_PERCENTILES, UP_TO_P90 = 3, ONLY_P99, WITH_P100, WITH_OUTLIER };
 
 static struct latency curve_of(int n)
 {
@@ -80,8 +81,16 @@ START_TEST(a_stated_p100_ends_the_distribution)
 {
     const struct latency l = curve_of(WITH_P100);
 
-    ck_assert_double_eq(latency_share(&l, 500), 1);
-    ck_assert_double_eq_tol(latency_quantile(&l, 0.995), 370, 1e-9);
+    ck_assert_double_eq(latency_share(&l, 300), 1);
+    ck_assert_double_eq_tol(latency_quantile(&l, 0.995), 270, 1e-9);
+}
+END_TEST
+
+START_TEST(a_p100_far_above_p99_is_left_out)
+{
+    const struct latency with = curve_of(WITH_OUTLIER), without = curve_of(TWO_PERCENTILES);
+
+    ck_assert_double_eq(latency_share(&with, 500), latency_share(&without, 500));
 }
 END_TEST
 
@@ -164,6 +173,7 @@ static const struct test tests[] = {
     TEST_EACH(a_curve_keeps_its_percentiles_and_has_the_mean_of_its_shares, stated),
     TEST(nothing_is_extrapolated_up_to_p99),
     TEST(a_stated_p100_ends_the_distribution),
+    TEST(a_p100_far_above_p99_is_left_out),
     TEST(equal_times_give_every_request_that_time),
     TEST(a_histogram_with_many_buckets_keeps_its_quantiles),
     TEST(a_fault_needs_all_conditions_of_its_onset),
