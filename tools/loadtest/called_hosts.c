@@ -28,16 +28,17 @@ static bool is_world(const struct host *h)
  */
 static const char *next_address(const char *at)
 {
-    while ((at = strpbrk(at, ": =\t\n\"'")) != NULL) {
-        const char *end = at;
+    for (const char *colon = strchr(at, ':'); colon; colon = strchr(colon + 1, ':')) {
+        const char *word = colon;
 
-        if (strncmp(at, "://", 3) == 0)
-            return at + 3;
-        for (end++; name_character(*end) || *end == '.';)
-            end++;
-        if (*at != ':' && end > at + 1 && end[0] == ':' && end[1] >= '0' && end[1] <= '9')
-            return at + 1;
-        at++;
+        if (colon[1] == '/' && colon[2] == '/')
+            return colon + 3;
+        if (colon[1] < '0' || colon[1] > '9')
+            continue;
+        while (word > at && (name_character(word[-1]) || word[-1] == '.'))
+            word--;
+        if (word > at && word < colon && strchr(" =\t\n\"'", word[-1]))
+            return word;
     }
     return NULL;
 }
