@@ -45,7 +45,8 @@ awk '!/^#/ && NF { if (seen && ($2 - last > 0.13 || last - $2 > 0.13)) bad = 1; 
     fail "curve: its line jumps: $(cat kept/curve2.dat)"
 between=$(sql w.db "SELECT v.error_rate, p_rollback FROM sweep_curve v JOIN sweep_cells USING (sweep, cell) WHERE rps = 5 AND settings LIKE '%:5,%1m%' ORDER BY abs(p_rollback - 0.5) LIMIT 1")
 read -r rate chance <<<"$between"
-(cd "$root" && "$coalmine" sweep docs/whatif/gloo.yaml --set analysis.threshold=5 --set analysis.interval=1m --rps 5 --error-rate "$rate" --runs 700 --output json) |
+# The interval of 10s gives all rows of a sweep the same model of scrapes.
+(cd "$root" && "$coalmine" sweep docs/whatif/gloo.yaml --set analysis.threshold=5 --set analysis.interval=1m,10s --rps 5 --error-rate "$rate" --runs 700 --output json) |
     jq -e --argjson p "$chance" '.cells[0].rollback.p - $p | fabs < 0.00001' >/dev/null || fail "curve: at $rate not $chance"
 keep curve --by threshold --only rps=5
 same 'curve by threshold' "$(grep -c . kept/line3.dat)" 5
