@@ -166,13 +166,13 @@ START_TEST(times_include_the_waits_that_the_clock_ends)
 }
 END_TEST
 
-START_TEST(each_tick_of_the_deadline_may_wait_for_a_first_value)
+START_TEST(one_wait_for_a_first_value_may_outlast_the_15_minutes)
 {
     const struct claim *c;
 
     options.mishaps = (uint32_t)_i;
     c = claim_of(USUAL, "judged-or-ended");
-    ck_assert_int_eq(c->value, MINUTES(14 + 2 * spec_unjudged_checks(policy.canary.spec) + 1));
+    ck_assert_int_eq(c->value, MINUTES(14 + 2 + spec_unjudged_checks(policy.canary.spec) + 1));
 }
 END_TEST
 
@@ -562,7 +562,7 @@ static const struct test tests[] = {
     GROUP("claims", .setup = setup, .teardown = teardown),
     TEST_EACH(claims_have_the_numbers_of_the_policy, numbers),
     TEST_EACH(times_include_the_waits_that_the_clock_ends, clocked),
-    TEST_TIMES(each_tick_of_the_deadline_may_wait_for_a_first_value, 2),
+    TEST_TIMES(one_wait_for_a_first_value_may_outlast_the_15_minutes, 2),
     TEST(a_budget_limits_the_time_without_those_waits),
     TEST_EACH(skipping_the_middle_of_a_wait_changes_no_claim, long_waits),
     TEST(a_wait_of_a_day_needs_few_states),
