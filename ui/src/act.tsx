@@ -205,7 +205,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
                 {!chosen.once && <small>To approve only one release, wait until it has started.</small>}
               </fieldset>
             )}
-            {chosen.action === "open" && chosen.warning && <p class="problem">{sentence(chosen.warning)}</p>}
+            {present?.action === "open" && present.warning && <p class="problem">{sentence(present.warning)}</p>}
             <label>
               Reason (required), kept with the release
               <textarea
