@@ -82,8 +82,9 @@ static bool load_items(struct past *p, struct whatif_setup *s, const struct prim
         struct listed_deploy *d = &list->items[list->count++];
 
         *d = (struct listed_deploy){
-            .pods = {or_abort(arena_strdup(s->arena, json_text(item, "replicaSet"))), NULL,
-                     json_time(item, "from"), json_time(item, "until")},
+            .pods = {.replica_set = or_abort(arena_strdup(s->arena, json_text(item, "replicaSet"))),
+                     .from_ms = json_time(item, "from"),
+                     .until_ms = json_time(item, "until")},
             .is_reverted = json_bool(item, "isReverted", false)};
         if (d->pods.from_ms <= 0 || d->pods.until_ms <= d->pods.from_ms ||
             (json_bool(item, "hasHistory", false) && !load_history(p, s->arena, label, d)))
