@@ -21,7 +21,7 @@ static void find_in(struct op_tick *t, struct feed *f, const char *ns, const cha
     free(key);
 }
 
-/* Wait for the list of a kind without which the rule may write wrongly. May return NULL. */
+/* Return the watch of a kind as loss_search_feed() does. An incomplete list fails the search. */
 static struct feed *await_feed(struct policy_search *s, const struct resource *r)
 {
     struct loss_search lists = {.t = s->t};
