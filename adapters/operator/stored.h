@@ -78,6 +78,8 @@ const char *in_place_target(const cJSON *canary);
 void release_name(const char *applied, const cJSON *configs, char out[RELEASE_NAME_SIZE]);
 /* The Canary's current release: the waiting one, or else the last to start. "" = none. */
 void release_read(const cJSON *canary, char out[RELEASE_NAME_SIZE]);
+/* The text of the command in the Canary's annotation, or "". */
+const char *canary_command(const cJSON *canary);
 /* The hash by which the condition Steered remembers an answered command. */
 uint32_t command_hash(const char *text);
 

@@ -29,8 +29,7 @@ bool command_patience(const struct args *args, int64_t *ret_ms)
 
 bool command_is_open(const cJSON *canary, const struct command_order *order)
 {
-    const char *text =
-        json_text(json_at(canary, "metadata", "annotations", NULL), COMMAND_ANNOTATION);
+    const char *text = canary_command(canary);
     cJSON *wish = json_parse(text, strlen(text), NULL);
     bool open = json_int(wish, "id", 0) == order->now_ms;
 

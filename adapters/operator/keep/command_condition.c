@@ -6,16 +6,23 @@
  *     status: "True"       # "False" when nobody holds the Canary
  *     reason: Paused       # or Aborted, AbortedAndPaused, Automatic
  *     message: "Commands answered: 5d1c9e02 77a0b3f4"      # hashes, the newest first
+ *
+ * A command is listed as soon as it is accepted, because a manifest may remove it while no operator
+ * runs. The message then begins with UNDER_WAY, and a new process goes on with that command for as
+ * long as its annotation stays.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "adapters/base/words.h"
 #include "adapters/operator/command_result.h"
 #include "adapters/operator/keep/state.h"
 
 #define ANSWERED "Commands answered:"
+#define UNDER_WAY "Commands answered (the first is under way):"
 enum { MARK_LEN = 9, ANSWERED_MAX = 32 };
 
 static void mark_of(uint32_t hash, char out[MARK_LEN + 1])
@@ -32,9 +39,18 @@ void steered_answer(struct job *j, uint32_t hash)
     marks[0] = hash;
 }
 
+static bool says_under_way(const char *message, uint32_t hash)
+{
+    char mark[MARK_LEN + 1];
+
+    mark_of(hash, mark);
+    return starts_with(message, UNDER_WAY) && starts_with(message + strlen(UNDER_WAY), mark);
+}
+
 bool steered_has_answered(const struct op_tick *t, const char *command)
 {
-    const cJSON *condition = condition_find(json_get(t->canary, "status"), STEERED_TYPE);
+    const char *message =
+        json_text(condition_find(json_get(t->canary, "status"), STEERED_TYPE), "message");
     uint32_t hash = command_hash(command);
     char mark[MARK_LEN + 1];
 
@@ -43,27 +59,57 @@ bool steered_has_answered(const struct op_tick *t, const char *command)
             return true;
     }
     mark_of(hash, mark);
-    return strstr(json_text(condition, "message"), mark) != NULL;
+    return strstr(message, mark) != NULL && !says_under_way(message, hash);
 }
 
 /*
- * Write the list of answered commands: `hash`, and then those in `before`. A repeated command moves
- * to the front, so that one that is kept in Git is never forgotten.
+ * Put `hash` first in the list of `message`, and begin the message with `head`. A repeated command
+ * moves to the front, so that one that is kept in Git is never forgotten.
  */
-static void add_answered(struct strbuf *message, const char *before, uint32_t hash)
+static void list_first(struct strbuf *message, const char *head, uint32_t hash)
 {
-    const char *old = strchr(before, ':');
+    const char *old = strchr(strbuf_str(message), ':');
+    struct strbuf listed = STRBUF_INIT;
     char mark[MARK_LEN + 1];
 
     mark_of(hash, mark);
-    strbuf_addf(message, ANSWERED "%s", mark);
+    strbuf_addf(&listed, "%s%s", head, mark);
     old = old ? old + 1 : "";
     for (int count = 1; count < ANSWERED_MAX && strlen(old) >= MARK_LEN; old += MARK_LEN) {
         if (strncmp(old, mark, MARK_LEN) != 0) {
-            strbuf_add(message, old, MARK_LEN);
+            strbuf_add(&listed, old, MARK_LEN);
             count++;
         }
     }
+    strbuf_release(message);
+    *message = listed;
+}
+
+/* The hash of the command that this process is obeying, if it counts only once; or 0. */
+static uint32_t accepted_hash(const struct op_tick *t)
+{
+    const struct queued_command *w = t->job->commands;
+
+    return w && w->state == QUEUED_TAKEN && w->counts_once && w->uid == t->uid
+               ? command_hash(w->text)
+               : 0;
+}
+
+/* Bring the list of commands in the condition's message up to date. */
+static void list_commands(const struct op_tick *t, struct strbuf *message)
+{
+    const uint32_t accepted = accepted_hash(t), annotated = command_hash(canary_command(newest(t)));
+
+    if (starts_with(strbuf_str(message), UNDER_WAY) &&
+        !says_under_way(strbuf_str(message), annotated))
+        list_first(message, ANSWERED,
+                   (uint32_t)strtoul(strbuf_str(message) + strlen(UNDER_WAY), NULL, 16));
+    for (int i = UNSTORED_MAX; i-- > 0;) {
+        if (t->job->keep->answered[i] != 0)
+            list_first(message, ANSWERED, t->job->keep->answered[i]);
+    }
+    if (accepted != 0)
+        list_first(message, accepted == annotated ? UNDER_WAY : ANSWERED, accepted);
 }
 
 static bool set_text(cJSON *condition, const char *name, const char *text)
@@ -75,12 +121,13 @@ static bool set_text(cJSON *condition, const char *name, const char *text)
 }
 
 /*
- * Should the status have the condition Steered? It is added for a pause, an abort or an answered
+ * Should the status have the condition Steered? It is added for a pause, an abort or a listed
  * command, or if `anyway` is set. Some profiles never add it, but all update an existing one.
  */
 static bool is_wanted(const struct op_tick *t, const struct release_memory *memory, bool anyway)
 {
-    const bool has_command = memory->paused || memory->aborted || t->job->keep->answered[0];
+    const bool has_command =
+        memory->paused || memory->aborted || t->job->keep->answered[0] || accepted_hash(t);
 
     if (condition_find(json_get(newest(t), "status"), STEERED_TYPE) != NULL)
         return true;
@@ -143,15 +190,11 @@ bool steered_put(const struct op_tick *t, cJSON *status, const struct release_me
     if (set_text(c, "status", memory->paused || memory->aborted ? "True" : "False"))
         build_set(c, "lastTransitionTime", kube_time_json(clock->wall_ms(clock->self)));
     changed = set_text(c, "reason", steered_reason(memory));
-    if (json_get(c, "message") == NULL) /* Argo CD's health check fails without one */
-        changed |= set_text(c, "message", "No commands answered");
-    for (int i = UNSTORED_MAX; i-- > 0;) {
-        if (t->job->keep->answered[i] == 0)
-            continue;
-        strbuf_clear(&message);
-        add_answered(&message, json_text(c, "message"), t->job->keep->answered[i]);
-        changed |= set_text(c, "message", strbuf_str(&message));
-    }
+    /* Argo CD's health check fails without a message. */
+    strbuf_adds(&message,
+                json_get(c, "message") ? json_text(c, "message") : "No commands answered");
+    list_commands(t, &message);
+    changed |= set_text(c, "message", strbuf_str(&message));
     if (changed)
         build_set(c, "lastUpdateTime", kube_time_json(clock->wall_ms(clock->self)));
     strbuf_release(&message);
