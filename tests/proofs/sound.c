@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/manifest/counted_metrics.h"
 
 /* ---- what must be true ---- */
 
@@ -86,7 +87,7 @@ static char *key_of(const struct proved_canary *canary)
                                          "ingressRef", "routeRef", "upstreamRef"};
     const struct spec *s = canary->spec;
     cJSON *policy = policy_of_canary(canary->object), *spec = json_get(policy, "spec");
-    cJSON *analysis = json_get(spec, "analysis"), *entry;
+    cJSON *analysis = json_get(spec, "analysis"), *counted = build_list(NULL), *entry;
     char *key;
 
     build_set(policy, "metadata",
@@ -101,6 +102,10 @@ static char *key_of(const struct proved_canary *canary)
                          s->lacks_service, s->has_autoscaler, s->tracks_configs,
                          spec_has_own_metrics_server(s), (int)s->pods.replicas, s->pods.no_surge,
                          s->pods.recreates, (int)s->analysis.step_weight_promotion));
+    for (uint32_t i = 0; i < s->analysis.metric_count; i++) /* the provider's series decide these */
+        build_append(counted, build_strf("%u %d", s->analysis.metrics[i].judge.enough,
+                                         s->analysis.metrics[i].judge.forgives_one));
+    build_set(policy, "counted", counted);
     json_remove(analysis, "alerts");
     cJSON_ArrayForEach(entry, json_get(analysis, "webhooks")) json_remove(entry, "url");
     cJSON_ArrayForEach(entry, json_get(analysis, "metrics"))
@@ -167,6 +172,7 @@ static void visit_scenario(const char *file, cJSON *seen,
         char *key = json_print_sorted(object);
 
         spec.deviations = PROFILE_DEFAULT;
+        counted_metrics_choose(&spec);
         if (!json_get(seen, key))
             visit(file, &(struct proved_canary){object, &spec, NULL});
         build_set(seen, key, build_bool(true));
