@@ -128,12 +128,10 @@ void stat_wilson(uint64_t k, uint64_t n, double z, double *ret_low, double *ret_
 static int table_fill(struct stat_table *t, const double *weights)
 {
     double total = 0, sum = 0;
-    uint32_t k = 0, guides;
+    uint32_t k = 0, guides = 2;
 
-    t->guide_bits = 1;
-    while (t->guide_bits < 16 && (1u << t->guide_bits) < 2 * t->count)
-        t->guide_bits++;
-    guides = 1u << t->guide_bits;
+    for (t->guide_shift = 63; guides < 1u << 16 && guides < 2 * t->count; t->guide_shift--)
+        guides *= 2;
     t->cumulated = malloc(t->count * sizeof *t->cumulated);
     t->guide = malloc(guides * sizeof *t->guide);
     if (!t->cumulated || !t->guide) {
@@ -149,7 +147,7 @@ static int table_fill(struct stat_table *t, const double *weights)
     }
     t->cumulated[t->count - 1] = UINT64_MAX;
     for (uint32_t g = 0; g < guides; g++) {
-        uint64_t bits = (uint64_t)g << (64 - t->guide_bits);
+        uint64_t bits = (uint64_t)g << t->guide_shift;
         while (k + 1 < t->count && bits >= t->cumulated[k])
             k++;
         t->guide[g] = k;

@@ -39,14 +39,14 @@ struct stat_table {
     uint64_t first;      /* value of the first entry */
     uint64_t *cumulated; /* scaled by 2^64; the last is UINT64_MAX */
     uint32_t *guide;     /* by the highest bits of a draw: where its search begins */
-    uint32_t count, guide_bits;
+    uint32_t count, guide_shift;
 };
 /* Returns 0 or -ENOMEM; mean up to 1e9. */
 int stat_table_poisson(struct stat_table *t, double mean);
 void stat_table_release(struct stat_table *t);
 static inline uint64_t stat_table_draw(const struct stat_table *t, uint64_t bits)
 {
-    uint32_t k = t->guide[bits >> (64 - t->guide_bits)];
+    uint32_t k = t->guide[bits >> t->guide_shift];
 
     while (bits >= t->cumulated[k] && k + 1 < t->count)
         k++;
