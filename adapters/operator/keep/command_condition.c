@@ -85,14 +85,19 @@ static void list_first(struct strbuf *message, const char *head, uint32_t hash)
     *message = listed;
 }
 
-/* The hash of the command that this process is obeying, if it counts only once; or 0. */
+/*
+ * The hash of the command that this process is obeying, if it is to be listed; or 0. An abort or a
+ * pause is safer obeyed twice than never, so it is listed only when its annotation is gone.
+ */
 static uint32_t accepted_hash(const struct op_tick *t)
 {
     const struct queued_command *w = t->job->commands;
 
-    return w && w->state == QUEUED_TAKEN && w->counts_once && w->uid == t->uid
-               ? command_hash(w->text)
-               : 0;
+    if (w == NULL || w->state != QUEUED_TAKEN || !w->counts_once || w->uid != t->uid)
+        return 0;
+    if ((w->command == COMMAND_ABORT || w->command == COMMAND_PAUSE) && *canary_command(newest(t)))
+        return 0;
+    return command_hash(w->text);
 }
 
 /* Bring the list of commands in the condition's message up to date. */
