@@ -13,8 +13,7 @@ static size_t count_only_in(const cJSON *names, const cJSON *others)
     return count;
 }
 
-/* Check whether `copy` is `name` with `suffix` at any place, as in "shop-primary-allow". */
-static bool is_named_after(const char *copy, const char *name, const char *suffix)
+bool policy_is_named_after(const char *copy, const char *name, const char *suffix)
 {
     const char *at = strstr(copy, suffix);
     const size_t len = at ? (size_t)(at - copy) : 0;
@@ -28,7 +27,7 @@ bool policy_is_covered(const char *name, struct policy_names names, const char *
 
     for (const cJSON *other = names.after->child; other != NULL; other = other->next) {
         if (strcmp(other->valuestring, name) == 0 ||
-            is_named_after(other->valuestring, name, suffix))
+            policy_is_named_after(other->valuestring, name, suffix))
             return true;
     }
     copies = counts ? count_only_in(names.after, names.before) : 0;

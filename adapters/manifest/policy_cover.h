@@ -10,6 +10,8 @@ struct policy_names {
     cJSON *after;  /* those that apply to the object that replaces it */
 };
 
+/* Check whether `copy` is `name` with `suffix` at any place, as in "shop-primary-allow". */
+bool policy_is_named_after(const char *copy, const char *name, const char *suffix);
 /*
  * Does the policy `name`, or a copy of it, apply to the new object? A copy has the name of its
  * original with `suffix` at any place. With `counts`, other names do too, if there are enough of
