@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "tools/whatif/ranking.h"
-#include "tools/whatif/trace.h"
 #include "tools/whatif/whatif.h"
 #include "engine/num.h"
 #include "engine/text.h"
@@ -143,17 +142,13 @@ static void write_fan(struct strbuf *out, const struct whatif_result *r)
 static void write_cell(struct strbuf *out, const struct whatif_plan *plan,
                        const struct whatif_result *r)
 {
-    const struct whatif_model *m = &plan->model;
     size_t axes[WHATIF_AXES_MAX], rps, error;
 
     whatif_cell_place(plan->grid, r->cell, axes, &rps, &error);
     strbuf_addf(out, "{\"cell\":%zu,\"set\":", r->cell);
     whatif_write_set(out, plan->grid, r->cell);
     strbuf_addc(out, ',');
-    member(out, "rps",
-           m->arrivals.trace
-               ? trace_mean(m->arrivals.trace, m->arrivals.trace_count, plan->grid->rps[rps])
-               : plan->grid->rps[rps]);
+    member(out, "rps", whatif_mean_rps(plan, rps));
     strbuf_addc(out, ',');
     member(out, "errorRate", plan->grid->errors[error]);
     strbuf_addf(out, ",\"release\":\"%s\",\"runs\":%llu", r->bad ? "bad" : "healthy",
