@@ -15,10 +15,13 @@ static size_t count_only_in(const cJSON *names, const cJSON *others)
 
 bool policy_is_named_after(const char *copy, const char *name, const char *suffix)
 {
-    const char *at = strstr(copy, suffix);
-    const size_t len = at ? (size_t)(at - copy) : 0;
+    for (const char *at = strstr(copy, suffix); at != NULL; at = strstr(at + 1, suffix)) {
+        const size_t len = (size_t)(at - copy);
 
-    return at && strncmp(copy, name, len) == 0 && strcmp(at + strlen(suffix), name + len) == 0;
+        if (strncmp(copy, name, len) == 0 && strcmp(at + strlen(suffix), name + len) == 0)
+            return true;
+    }
+    return false;
 }
 
 bool policy_is_covered(const char *name, struct policy_names names, const char *suffix, bool counts)

@@ -1,6 +1,7 @@
 /* What applied to a target applies to its primary: network policies, budgets, monitors and rules.
  */
 #include "adapters/base/object.h"
+#include "adapters/manifest/policy_cover.h"
 #include "tests/support/serving_world.h"
 #include "tests/support/suite.h"
 
@@ -665,6 +666,14 @@ START_TEST(the_adopted_hpa_survives_a_replace_that_no_operator_saw)
 }
 END_TEST
 
+START_TEST(a_copy_may_have_the_suffix_at_any_place)
+{
+    ck_assert(policy_is_named_after("db-primary-allow", "db-allow", "-primary"));
+    ck_assert(policy_is_named_after("db-primary-allow-primary", "db-primary-allow", "-primary"));
+    ck_assert(!policy_is_named_after("db-primary-allow", "db-primary-allow", "-primary"));
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("copies", .setup = start, .teardown = teardown),
     TEST_EACH(ten_services_keep_their_connections_in_any_order, orders),
@@ -674,6 +683,7 @@ static const struct test tests[] = {
     TEST_TIMES(a_copy_follows_an_edit_in_every_state, 5),
     TEST(a_kind_that_is_installed_later_is_copied_within_an_hour),
     TEST(a_team_that_names_the_primary_gets_no_copy),
+    TEST(a_copy_may_have_the_suffix_at_any_place),
     TEST_TIMES(a_copy_gives_way_to_the_users_own, 2),
     GROUP("old primaries", .setup = start, .teardown = teardown),
     TEST(an_old_primary_gets_all_copies_when_a_policy_is_edited),
