@@ -110,7 +110,7 @@ void production_size_follow_save(struct op_tick *t, const struct save *save);
 bool production_size_is_in(const struct op_tick *t, const cJSON *state);
 void production_size_put(const struct op_tick *t, cJSON *state);
 
-/* ---- steered.c, waiting.c ---- */
+/* ---- command_condition.c, waiting.c ---- */
 
 /*
  * Put pause, abort and answered commands into a status. With `anyway`, add the condition even if
