@@ -52,7 +52,7 @@ state() {
         | select(.metadata.name != "kube-root-ca.crt")
         | {kind, name: .metadata.name, labels: .metadata.labels,
            state: (first(.status.conditions[]? | select(.type == "Release") | .message | split("\n")[1]) // .metadata.annotations["coalmine.dev/state"] // "{}"
-               | fromjson | del(.judges) | if .target then .target |= (split(" ") | .[2] = "UID" | join(" ")) else . end),
+               | fromjson | del(.judges) | (.gatherSince, .gatherEarly | values) = "TIME" | if .target then .target |= (split(" ") | .[2] = "UID" | join(" ")) else . end),
            owners: ([.metadata.ownerReferences[]?.name] | sort), data, spec: (.spec | del(.clusterIP?, .clusterIPs?)),
            status: (if .kind == "Canary" then .status | del(.lastTransitionTime, .conditions[]?.lastTransitionTime, .conditions[]?.lastUpdateTime)
                | (.conditions[] | select(.type == "Release") | .message) |= (split("\n") | [first, last] | join("\n") | gsub("[0-9-]{10}T[0-9:]{8}Z"; "TIME"))
