@@ -281,11 +281,14 @@ START_TEST(a_replaced_manifest_and_a_restart_break_no_rule_and_promote_nothing)
 }
 END_TEST
 
-/* A command is at risk after only one or two writes, which a sample would miss. */
-static const char *const steered[] = {"tests/swarm/reverts/aborted-then-reverted.yaml",
-                                      "tests/swarm/reverts/reverted-during-a-pause.yaml"};
+/* A command or an edit is at risk after only a few writes, which a sample would miss. */
+static const char *const steered[] = {
+    "tests/swarm/reverts/aborted-then-reverted.yaml",
+    "tests/swarm/reverts/reverted-during-a-pause.yaml",
+    "tests/swarm/commands/promote-removed-while-no-operator-runs.yaml",
+    "tests/swarm/commands/target-edited-back-while-suspended.yaml"};
 
-START_TEST(a_command_that_was_carried_out_holds_after_any_write)
+START_TEST(commands_and_edits_hold_after_any_write)
 {
     struct strbuf wrong = STRBUF_INIT;
 
@@ -300,7 +303,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("replaced", .setup = setup, .teardown = teardown, .timeout_s = 3600),
     TEST_TIMES(a_replaced_manifest_and_a_restart_break_no_rule_and_promote_nothing, PARTS),
-    TEST_EACH(a_command_that_was_carried_out_holds_after_any_write, steered),
+    TEST_EACH(commands_and_edits_hold_after_any_write, steered),
 };
 
 int main(void)

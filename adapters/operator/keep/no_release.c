@@ -81,24 +81,25 @@ static bool lacks_primary(struct op_tick *t)
 
 /*
  * Was the status `s` written for another target? It was if the target has a new UID, and `s` names
- * neither the target's revision nor that of its primary.
+ * neither the target's revision nor that of its primary. If the old UID is lost, the primary must
+ * already run the target's revision, so that a new installation releases nothing.
  */
 static bool target_is_another(struct op_tick *t, const struct status *s)
 {
     struct target_seen before = t->job->keep->seen, now = before;
     struct object_reader world;
     struct workload_request q = request_of(t, &world);
-    char revision[WORKLOAD_HASH_SIZE];
+    char revision[WORKLOAD_HASH_SIZE], made_of[WORKLOAD_HASH_SIZE];
     cJSON *unused;
 
     q.seen = &now;
     if (workload_revision(&q, revision, &t->text) != 0 || is_recorded(s, revision) ||
         now.uid == before.uid)
         return false;
-    if (workload_made_of(&q, revision, &unused) != 0)
+    if (workload_made_of(&q, made_of, &unused) != 0)
         return lacks_primary(t);
     json_free(unused);
-    return before.uid != 0 && !is_recorded(s, revision);
+    return !is_recorded(s, made_of) && (before.uid != 0 || strcmp(made_of, revision) == 0);
 }
 
 bool status_is_of_another_target(struct op_tick *t)
