@@ -111,8 +111,9 @@ static const char *breach_of_distance(const struct search *s, int who, bool was_
     return NULL;
 }
 
-static const char *breach_of_turns(struct couple *c, const struct move *m, int who)
+static const char *breach_of_turns(struct search *s, const struct move *m, int who)
 {
+    struct couple *c = &s->now;
     const struct prove_world *now = &m->now.world, *other = &c->states[!who].world;
     bool starts = is(&m->before->world, F_STARTING) && !is(now, F_STARTING);
 
@@ -122,7 +123,9 @@ static const char *breach_of_turns(struct couple *c, const struct move *m, int w
     }
     if ((c->running[0] && c->running[1]) || (starts && !is(other, F_STARTING) && !c->stopped[!who]))
         return "more releases can be under way than the limit allows";
-    if (is(now, F_WAITING) && !is(other, F_IN_PROGRESS) && !(m->facts & MOVE_TROUBLE))
+    /* A release that lacks a check for gRPC errors waits for an edit, and not for a slot. */
+    if (is(now, F_WAITING) && !is(other, F_IN_PROGRESS) && !(m->facts & MOVE_TROUBLE) &&
+        !s->spec.lacks_grpc_check)
         return "a release can wait in the queue although a slot is free";
     return NULL;
 }
@@ -268,7 +271,7 @@ static void play_move(struct search *s, int who, enum tick_kind kind)
     }
     memcpy(&c->states[who], &m.now, sizeof m.now);
     s->broken =
-        s->grouped ? breach_of_group(&m, &c->states[!who].world) : breach_of_turns(c, &m, who);
+        s->grouped ? breach_of_group(&m, &c->states[!who].world) : breach_of_turns(s, &m, who);
     c->mishaps += (uint32_t)(loses_pods(&m) + (reply.kind == REPLY_CRASH));
     c->checked[who] |= s->grouped && kind == TICK_ANALYSIS;
     if (reply.kind == REPLY_CRASH)

@@ -97,11 +97,12 @@ static char *key_of(const struct proved_canary *canary)
         json_remove(spec, places[i]);
     /* What the engine and the prover learn from those members, and from outside the Canary. */
     build_set(policy, "facts",
-              build_strf("%d %d %d %d %d %d %d %d %d %d %d %d", (int)s->target_kind,
+              build_strf("%d %d %d %d %d %d %d %d %d %d %d %d %d", (int)s->target_kind,
                          s->provider_is_kubernetes, s->provider_is_appmesh, s->provider_is_knative,
                          s->lacks_service, s->has_autoscaler, s->tracks_configs,
                          spec_has_own_metrics_server(s), (int)s->pods.replicas, s->pods.no_surge,
-                         s->pods.recreates, (int)s->analysis.step_weight_promotion));
+                         s->pods.recreates, (int)s->analysis.step_weight_promotion,
+                         s->lacks_grpc_check));
     for (uint32_t i = 0; i < s->analysis.metric_count; i++) /* the provider's series decide these */
         build_append(counted, build_strf("%u %d", s->analysis.metrics[i].judge.enough,
                                          s->analysis.metrics[i].judge.forgives_one));
