@@ -16,6 +16,7 @@ struct release {
     bool is_first;      /* v2 */
     bool must_be_quick; /* a quick revert */
     bool was_copied;
+    bool is_late; /* its promotion has missed the deadline, and may go on */
     bool met_closed_gate, is_at_closed_gate;
     bool has_failed, asked_git; /* a check, before its rollback; for a revert */
 };

@@ -252,6 +252,7 @@ static void release_ends(struct judge *j, bool failed)
         j->may_start = true;
     else if (j->release.was_copied && !(j->happened & EXCEPT(PRIMARY_DOWN)))
         judge_hold(j, ATTACK_FORWARD, !failed, "rolled back after the copy; share:", j->share);
+    j->release.is_late = failed && j->release.was_copied;
     if (j->release.asked_git)
         judge_hold(j, ATTACK_GIT, failed, "a revert in Git without a rollback; share:", j->share);
     run_while(j, ATTACK_GIT,
@@ -263,7 +264,9 @@ static void phase_seen(struct judge *j, const char *phase)
     if (j->under_way && !phase_is_under_way(phase)) {
         release_ends(j, strcmp(phase, "Failed") == 0);
     } else if (!j->under_way && phase_is_under_way(phase)) {
-        judge_hold(j, ATTACK_REST, j->may_start || gets_no_verdict(j->plot),
+        const bool goes_on = j->release.is_late && strcmp(phase, "Promoting") == 0;
+
+        judge_hold(j, ATTACK_REST, j->may_start || goes_on || gets_no_verdict(j->plot),
                    "a release starts by itself; share:", j->share);
         j->may_start = false;
     }
