@@ -81,10 +81,10 @@ static bool lacks_primary(struct op_tick *t)
 
 /*
  * Was the status `s` written for another target? It was if the target has a new UID, and `s` names
- * neither the target's revision nor that of its primary. If the old UID is lost, the primary must
- * already run the target's revision, so that a new installation releases nothing.
+ * neither the target's revision nor that of its primary. With `guesses`, the old UID may be
+ * unknown if the primary runs the target's revision. An undo and a revert can look the same.
  */
-static bool target_is_another(struct op_tick *t, const struct status *s)
+static bool target_is_another(struct op_tick *t, const struct status *s, bool guesses)
 {
     struct target_seen before = t->job->keep->seen, now = before;
     struct object_reader world;
@@ -99,12 +99,13 @@ static bool target_is_another(struct op_tick *t, const struct status *s)
     if (workload_made_of(&q, made_of, &unused) != 0)
         return lacks_primary(t);
     json_free(unused);
-    return !is_recorded(s, made_of) && (before.uid != 0 || strcmp(made_of, revision) == 0);
+    return !is_recorded(s, made_of) &&
+           (before.uid != 0 || (guesses && strcmp(made_of, revision) == 0));
 }
 
 bool status_is_of_another_target(struct op_tick *t)
 {
-    return target_is_another(t, &t->job->rollout->stored);
+    return target_is_another(t, &t->job->rollout->stored, true);
 }
 
 static bool put_beginning(struct op_tick *t, cJSON *status, const void *ctx)
@@ -125,10 +126,10 @@ static int follow_target(struct op_tick *t)
 
     status_read(newest(t), &s);
     if (!phase_is_at_rest(s.phase) || s.canary_weight > 0 || t->job->keep->moved ||
-        !target_is_another(t, &s))
+        !target_is_another(t, &s, false))
         return 0;
     t->reads.past_caches++; /* the list may be old */
-    another = target_is_another(t, &s);
+    another = target_is_another(t, &s, false);
     t->reads.past_caches--;
     if (!another || read_has_failed(t))
         return 0;
