@@ -52,10 +52,13 @@ def test_large_responses_share_the_room_of_their_namespace():
     servers["large.example"] = never_ending
     servers["neighbour.example"] = lambda _: (200, value(99)[1] + " " * 200000)
     metric = cluster.metric("large", "large.example")
-    for i in range(4):
-        App(cluster, "large", f"web{i}", metrics=[metric])
-    App(cluster, "neighbour", iterations=9, metrics=[cluster.metric("neighbour", "neighbour.example")]).deploy().expect("rolled back")
+    # Each of them waits for a response during half of its interval, so three overlap however their ticks fall.
+    for app in [App(cluster, "large", f"web{i}", threshold=99, metrics=[metric]) for i in range(6)]:
+        app.deploy()
     until(lambda: "too many large responses" in cluster.operator.log())
+    neighbour = App(cluster, "neighbour", iterations=9, metrics=[cluster.metric("neighbour", "neighbour.example")]).deploy()
+    neighbour.expect("rolled back")
+    until(lambda: "99.00 > 5" in neighbour.events())
 
 
 # ---- the dashboard and the flight record ----
