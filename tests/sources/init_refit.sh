@@ -411,7 +411,8 @@ test_the_summary_of_a_chart_fits_on_one_screen() {
         for mode in '' --in-place; do
             TERM=xterm SHELL=/bin/sh script -qec "stty cols 80; coalmine init rendered.yaml -n first $mode --prometheus http://$address >canary.yaml" /dev/null </dev/null | tee screen
             grep -q 'Where environments differ' screen
-            [ "$(tr -d '\r' <screen | fold -w 80 | wc -l)" -lt 24 ] # the prompt needs a line
+            # The terminal erases a line of progress, and the prompt needs a line.
+            [ "$(sed 's/.*\x1b\[K//' screen | tr -d '\r' | fold -w 80 | wc -l)" -lt 24 ]
         done
     done
 }
