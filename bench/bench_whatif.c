@@ -12,7 +12,7 @@
 #include "tools/whatif/whatif.h"
 #include "bench/count.h"
 
-enum { RUNS = 100000, COUNTED = 2000, ROUNDS = 5, MILLION = 1000000 };
+constexpr int RUNS = 100000, COUNTED = 2000, ROUNDS = 5, MILLION = 1000000;
 
 /* Version 0.18.1 knew no lost errors, and took this many instructions for the quiet rollout. */
 #define QUIET_WITH_EXACT_WINDOWS 12159
@@ -110,7 +110,7 @@ static void measure(const struct kind *kind, const char *self)
     const char *file = "tests/golden/whatif/two-metrics.yaml";
     struct canary_options options = {.deviations = PROFILE_DEFAULT};
     struct arena *arena = arena_new(0);
-    struct whatif_metrics none = {NULL};
+    struct whatif_metrics none = {};
     struct policy_options metrics;
     struct whatif_source source;
     struct whatif_model model = whatif_model_default();

@@ -9,9 +9,7 @@ printf '/* Made by scripts/embed-table.sh; the originals are the files named bel
 printf '#include "tools/check/embedded.h"\n\n'
 n=0
 for file in "$@"; do
-    printf '/* %s */\nstatic const unsigned char bytes_%s[] = {' "$file" "$n"
-    od -An -v -tu1 "$file" | awk '{ for (i = 1; i <= NF; i++) { if (c++ % 24 == 0) printf "\n"; printf "%s,", $i } }'
-    printf '0};\n'
+    printf 'static const unsigned char bytes_%s[] = {\n#embed "%s" suffix(,)\n0};\n' "$n" "$file"
     n=$((n + 1))
 done
 printf '\nconst struct embedded_file %s[] = {\n' "$symbol"

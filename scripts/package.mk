@@ -31,7 +31,8 @@ LIBRARIES := ca-certificates libc6-dev libcjson-dev libcurl4-openssl-dev libmicr
 triplet_amd64 := x86_64-linux-gnu
 triplet_arm64 := aarch64-linux-gnu
 triplet_armhf := arm-linux-gnueabihf
-cross = $(if $(filter-out $(HOST_ARCH),$1),CC='$(triplet_$1)-gcc --sysroot=$(abspath $(PACK)/root-$1)' AR=$(triplet_$1)-ar)
+# Debian's cross compilers are too old for the code, so they only bring the linker and libgcc.
+cross = $(if $(filter-out $(HOST_ARCH),$1),CC='clang-22 --target=$(triplet_$1) --gcc-toolchain=/usr --sysroot=$(abspath $(PACK)/root-$1)' AR=$(triplet_$1)-ar)
 
 # These goals download Debian's libraries. On other systems, they stop before anything is compiled.
 debian_goals := $(filter image image-loadtester tarball,$(MAKECMDGOALS))
@@ -43,7 +44,7 @@ endif
 .PHONY: deb dist FORCE
 .PRECIOUS: $(PACK)/%/coalmine
 $(PACK)/%/coalmine: FORCE $(if $(page_needed),$(PAGE)) | $(BUILD)/.deps-package
-	@$(if $(call cross,$*),scripts/deps.sh cross-$* && scripts/package/root $* $(PACK)/root-$* $(LIBRARIES))
+	@$(if $(call cross,$*),scripts/deps.sh cross cross-$* && scripts/package/root $* $(PACK)/root-$* $(LIBRARIES))
 	+@$(MAKE) --no-print-directory -s BUILD=$(PACK)/$* $(call cross,$*) CFLAGS='$(PACK_CFLAGS)' LDFLAGS='-Wl,-z,relro,-z,now' $@
 
 # PACKED=build/coalmine packs the program that is there, which saves a test the second build

@@ -25,7 +25,7 @@ compare() { # PROGRAM NAME
 }
 
 compare "${BUILD:-build}/coalmine" "the flags of make"
-for compiler in gcc clang; do
+for compiler in gcc clang-22; do
     for level in -O0 -O3; do
         here=$build/$compiler$level
         # warnings are counted at the level that is shipped: others see less, or guess more

@@ -13,7 +13,7 @@ FUZZ_ONLY ?= $(FUZZ_TARGETS)
 FUZZ_CFLAGS = -O1 -g -fno-omit-frame-pointer -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all -DCOALMINE_PRECONDITIONS
 .PHONY: fuzz fuzz-programs
 fuzz: $(BUILD)/.deps-fuzz
-	+$(MAKE) BUILD=$(BUILD)/fuzz CC=clang CFLAGS='$(FUZZ_CFLAGS)' fuzz-programs
+	+$(MAKE) BUILD=$(BUILD)/fuzz CC=clang-22 CFLAGS='$(FUZZ_CFLAGS)' fuzz-programs
 	@BUILD=$(BUILD)/fuzz FUZZ_SECONDS=$(FUZZ_SECONDS) tests/fuzz/run $(FUZZ_ONLY)
 fuzz-programs: $(FUZZ_TARGETS:%=$(BUILD)/fuzz_%)
 # OSS-Fuzz brings engines of its own, written in C++ (tests/fuzz/oss-fuzz)

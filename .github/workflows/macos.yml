@@ -12,8 +12,9 @@ jobs:
     runs-on: macos-15
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - run: brew install bash make gnu-tar pkgconf check gnuplot libmicrohttpd openssl libyaml cjson utf8proc zstd
+      - run: brew install bash llvm make gnu-tar pkgconf check gnuplot libmicrohttpd openssl libyaml cjson utf8proc zstd
       # The suites below need Check alone, and none of the other programs of `make check`.
+      - run: echo "CC=$(brew --prefix llvm)/bin/clang" >>"$GITHUB_ENV"
       - run: CPATH=$(brew --prefix check)/include gmake -s -j3 NO_APT=1 ui build/tests/test_task build/tests/test_loop
       - run: build/coalmine test scenarios
       - run: build/tests/test_task && build/tests/test_loop

@@ -44,7 +44,7 @@ jobs:
   cluster:
     needs: plan
     if: needs.plan.outputs.action == 'publish' || needs.plan.outputs.action == 'rehearse'
-    runs-on: ubuntu-latest # has conda; a container could not make network namespaces
+    runs-on: ubuntu-26.04 # has clang 22 and conda; a container could not make network namespaces
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

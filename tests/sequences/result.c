@@ -10,7 +10,7 @@
 /* A shorter state counts only if it is an outage. */
 enum { NOTICED_MS = 3000 };
 /* A share may rise by this many points, because pods come and go one by one. */
-enum { SHARE_NOISE = 15 };
+constexpr int SHARE_NOISE = 15;
 enum { NEVER_S = 9999 };
 
 /* ---- what people have asked for ---- */

@@ -7,7 +7,7 @@ failed=0
 try() { # EXIT TEXT SOURCE
     printf '%s\n' "$3" >"$work/x.c"
     rm -f "$work/x.a"
-    "${CC:-cc}" -std=c11 -fPIE -O1 -c -o "$work/x.o" "$work/x.c" && ar rcs "$work/x.a" "$work/x.o" || exit 1
+    "${CC:-cc}" -fPIE -O1 -c -o "$work/x.o" "$work/x.c" && ar rcs "$work/x.a" "$work/x.o" || exit 1
     got=$(scripts/purity.sh "$work/x.a")
     rc=$?
     if [ $rc -ne "$1" ] || [[ $got != *"$2"* ]]; then

@@ -103,7 +103,7 @@ START_TEST(a_group_that_is_too_large_starts_nothing)
 }
 END_TEST
 
-static const enum phase under_way[] = {PHASE_PROGRESSING, PHASE_PROMOTING, PHASE_FINALISING};
+static const uint8_t under_way[] = {PHASE_PROGRESSING, PHASE_PROMOTING, PHASE_FINALISING};
 
 START_TEST(after_a_restart_a_release_under_way_holds_its_turn_before_its_first_tick)
 {

@@ -57,7 +57,7 @@ END_TEST
 /* Shares climb from 5 to 50 %, thirty looks: no more false alarms than promised. */
 START_TEST(anytime_test_keeps_its_promise_when_weights_change)
 {
-    enum { RUNS = 40000 };
+    constexpr int RUNS = 40000;
     struct rng r = rng_init(32, 0, 0);
     int alarms = 0;
 
@@ -82,7 +82,7 @@ static const struct {
 } detections[] = {{2, 0.1, 189}, {5, 0.1, 29}, {10, 0.05, 19}, {5, 0.5, 28}};
 START_TEST(anytime_test_finds_a_difference_in_time)
 {
-    enum { RUNS = 2001 };
+    constexpr int RUNS = 2001;
     struct rng r = rng_init(33, (uint32_t)_i, 0);
     int counts[RUNS], below = 0, wanted = detections[_i].median;
     double w = detections[_i].w, ratio = detections[_i].ratio,
@@ -108,7 +108,7 @@ END_TEST
 
 START_TEST(mann_whitney_keeps_its_level_and_has_power)
 {
-    enum { RUNS = 20000, N = 20 };
+    constexpr int RUNS = 20000, N = 20;
     struct judge_spec j = {.kind = JUDGE_MANN_WHITNEY, .alpha = 0.01};
     struct rng r = rng_init(34, 0, 0);
     int alarms = 0, found = 0;

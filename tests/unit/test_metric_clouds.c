@@ -178,7 +178,7 @@ static const char *service_account(EVP_PKEY *pkey)
 /* Base64 of URLs; returns the length. */
 static size_t unpack(const char *text, size_t len, unsigned char *out)
 {
-    char *plain = arena_printf(arena, "%.*s%s", (int)len, text, "===" + (len + 3) % 4);
+    char *plain = arena_printf(arena, "%.*s%s", (int)len, text, &"==="[(len + 3) % 4]);
     size_t padding = (4 - len % 4) % 4;
 
     for (char *c = plain; *c; c++)

@@ -29,7 +29,7 @@ static void fixture_read(struct fixture *f, const char *path)
         .deviations = outages_fail_checks ? deviations_without(PROFILE_DEFAULT, DEV_HOLD_UNREADABLE)
                                           : PROFILE_DEFAULT};
     struct whatif_source source;
-    struct whatif_metrics none = {NULL};
+    struct whatif_metrics none = {};
     struct documents docs;
     const char *text;
     size_t len;

@@ -71,12 +71,14 @@ static sqlite3 *make_database(void)
     put(&sink, ROW_CANARY, 0, (struct row){0});
     put(&sink, ROW_WORLD, 0, (struct row){.text = "deploy \"v2\" `touch z`"});
     put(&sink, ROW_ROLLOUT, 0, (struct row){.text = "v2"});
-    put(&sink, ROW_ROUTES, 60000, (struct row){.u.routes = {90, 10, false, OUTCOME_OK, true}});
+    put(&sink, ROW_ROUTES, 60000,
+        (struct row){.u.routes = {90, 10, false, OUTCOME_OK, true, 0, 0}});
     put_check(&sink, 120000, VERDICT_PASS, 99.9);
     put_check(&sink, 180000, VERDICT_FAIL, 97.125);
     put_check(&sink, 240000, VERDICT_FAIL, 97.5);
     put_check(&sink, 300000, VERDICT_NO_VALUE, 0);
-    put(&sink, ROW_ROUTES, 300000, (struct row){.u.routes = {100, 0, false, OUTCOME_OK, true}});
+    put(&sink, ROW_ROUTES, 300000,
+        (struct row){.u.routes = {100, 0, false, OUTCOME_OK, true, 0, 0}});
     put(&sink, ROW_STATUS, 300000, (struct row){.u.status = {.after = {.phase = PHASE_FAILED}}});
     put(&sink, ROW_ROLLOUT_END, 300000, (struct row){.u.rollout_end = {ROLLOUT_FAILED}});
     store_end_run(s, info.epoch_ms + 360000);

@@ -82,18 +82,18 @@ static void put_first_tick(const struct sink *sink)
 {
     put(sink, ROW_CANARY, 0, 0, (struct row){0});
     put(sink, ROW_WORLD, 0, 0, (struct row){.text = "deploy v2"});
-    put(sink, ROW_TICK, 1, 0, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_INITIALIZED}});
+    put(sink, ROW_TICK, 1, 0, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_INITIALIZED, 0}});
     put(sink, ROW_ROLLOUT, 1, 0, (struct row){.text = "v2", .u.rollout = {0, 0xabc}});
     put(sink, ROW_EVENT, 1, 0,
         (struct row){
             .u.note = {.kind = NOTE_EVENT, .id = EVENT_NEWREV, .phase = PHASE_PROGRESSING}});
-    put(sink, ROW_ROUTES, 1, 0, (struct row){.u.routes = {90, 10, false, OUTCOME_OK, true}});
-    put(sink, ROW_TICK_END, 1, 5, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_PROGRESSING}});
+    put(sink, ROW_ROUTES, 1, 0, (struct row){.u.routes = {90, 10, false, OUTCOME_OK, true, 0, 0}});
+    put(sink, ROW_TICK_END, 1, 5, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_PROGRESSING, 0}});
 }
 
 static void put_second_tick(const struct sink *sink)
 {
-    put(sink, ROW_TICK, 2, 60000, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_PROGRESSING}});
+    put(sink, ROW_TICK, 2, 60000, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_PROGRESSING, 0}});
     put(sink, ROW_HOOK, 2, 60000,
         (struct row){.text = "refused",
                      .u.hook = {.phase = PHASE_PROGRESSING,
@@ -131,7 +131,8 @@ static void put_second_tick(const struct sink *sink)
         (struct row){.u.note = {.kind = NOTE_ALERT, .id = ALERT_THRESHOLD, .a = 5}});
     put(sink, ROW_GAUGE, 2, 60000,
         (struct row){.u.note = {.kind = NOTE_GAUGE, .id = GAUGE_WEIGHT, .a = 100, .b = 0}});
-    put(sink, ROW_ROUTES, 2, 60000, (struct row){.u.routes = {100, 0, false, OUTCOME_OK, true}});
+    put(sink, ROW_ROUTES, 2, 60000,
+        (struct row){.u.routes = {100, 0, false, OUTCOME_OK, true, 0, 0}});
     put(sink, ROW_STATUS, 2, 60000,
         (struct row){.u.status = {.save = {.op = SAVE_SYNC, .phase = PHASE_FAILED},
                                   .after = {.phase = PHASE_FAILED,
@@ -147,7 +148,7 @@ static void put_second_tick(const struct sink *sink)
             .u.note = {
                 .kind = NOTE_LOG, .id = LOG_SAVE_FAILED, .text = "conflict", .text_len = 8}});
     put(sink, ROW_ROLLOUT_END, 2, 60000, (struct row){.u.rollout_end = {ROLLOUT_FAILED}});
-    put(sink, ROW_TICK_END, 2, 60004, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_FAILED}});
+    put(sink, ROW_TICK_END, 2, 60004, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_FAILED, 0}});
 }
 
 static struct store *open_store(enum store_mode mode)
@@ -334,10 +335,10 @@ START_TEST(a_commit_between_begin_and_end_of_a_tick_keeps_the_tick)
     struct sink sink = store_sink(s, false);
     store_begin_run(s, &info, NULL);
     put_first_tick(&sink);
-    put(&sink, ROW_TICK, 2, 60000, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_PROGRESSING}});
+    put(&sink, ROW_TICK, 2, 60000, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_PROGRESSING, 0}});
     ck_assert_int_eq(store_commit(s), 0);
     ck_assert_str_eq(query("SELECT tick, ended_ms FROM ticks ORDER BY seq"), "1|1000005\n2|");
-    put(&sink, ROW_TICK_END, 2, 60004, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_FAILED}});
+    put(&sink, ROW_TICK_END, 2, 60004, (struct row){.u.tick = {TICK_ANALYSIS, PHASE_FAILED, 0}});
     store_end_run(s, info.epoch_ms + 60004);
     ck_assert_int_eq(store_commit(s), 0);
     store_close(s);

@@ -436,7 +436,9 @@ static const struct gateway *gateway_of(const struct provider_features *f)
 
 const char *ways_gateway_kind(const struct provider_features *f)
 {
-    return gateway_of(f) ? route_kind_name(gateway_of(f)->kind) : NULL;
+    const struct gateway *g = gateway_of(f);
+
+    return g ? route_kind_name(g->kind) : NULL;
 }
 
 void ways_add_gateway(const struct rewriting *r, const struct canary *canary,

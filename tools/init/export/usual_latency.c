@@ -6,7 +6,7 @@
 
 #define PERIOD_REQUESTS 1000 /* a period with fewer would be slow by chance */
 
-enum { WHOLE = 100000 }; /* a share is written in thousandths of a percent */
+constexpr int WHOLE = 100000; /* a share is written in thousandths of a percent */
 
 static const int percentiles[] = {50, 90, 95, 99};
 
