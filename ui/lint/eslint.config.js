@@ -2,16 +2,16 @@
 //   // eslint-disable-next-line RULE -- why
 import js from "@eslint/js";
 import hooks from "eslint-plugin-react-hooks";
+import { defineConfig } from "eslint/config";
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
 import typescript from "typescript-eslint";
 
-export default typescript.config({
+export default defineConfig({
   files: ["src/**/*.{ts,tsx}"],
   extends: [js.configs.recommended, typescript.configs.recommendedTypeChecked],
   plugins: { "react-hooks": hooks },
   languageOptions: {
-    parserOptions: { project: "tsconfig.json", tsconfigRootDir: dirname(dirname(fileURLToPath(import.meta.url))) },
+    parserOptions: { project: "tsconfig.json", tsconfigRootDir: dirname(import.meta.dirname) },
   },
   rules: {
     "react-hooks/rules-of-hooks": "error",
