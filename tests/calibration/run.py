@@ -27,7 +27,7 @@ import sys
 import tempfile
 import time
 from dataclasses import dataclass, field
-from typing import Any, Optional
+from typing import Any
 
 sys.dont_write_bytecode = True
 from services import Services
@@ -209,7 +209,7 @@ def report(forecasts: dict[Setup, float], rounds: list[Round]) -> int:
     return 1 if unseen else 0
 
 
-def number(name: str, default: int) -> Optional[int]:
+def number(name: str, default: int) -> int | None:
     """Return the positive whole number in an environment variable, or None if it holds something else."""
     text = os.environ.get(name) or str(default)
     return int(text) if text.isdecimal() and int(text) > 0 else None

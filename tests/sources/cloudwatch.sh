@@ -18,7 +18,7 @@ key = iam.create_access_key(UserName='robot')['AccessKey']
 iam.put_user_policy(UserName='robot', PolicyName='all', PolicyDocument=json.dumps(everything))
 role = iam.create_role(RoleName='reader', AssumeRolePolicyDocument=json.dumps(trust))['Role']['Arn']
 iam.put_role_policy(RoleName='reader', PolicyName='all', PolicyDocument=json.dumps(everything))
-at = datetime.datetime.now(datetime.timezone.utc)
+at = datetime.datetime.now(datetime.UTC)
 points = [{'MetricName': 'errors', 'Value': v, 'Timestamp': at - datetime.timedelta(minutes=m)} for v, m in ((10, 6), (62.5, 3), (62.5, 2))]
 client('cloudwatch').put_metric_data(Namespace='Shop', MetricData=points)
 print(key['AccessKeyId'], key['SecretAccessKey'], role)
