@@ -124,13 +124,11 @@ func send(stopped context.Context, rate float64, request func() (int, string)) {
 	tick := time.NewTicker(time.Duration(float64(time.Second) / rate))
 	var open sync.WaitGroup
 	for end := time.Now().Add(time.Hour); (<-tick.C).Before(end) && stopped.Err() == nil; {
-		open.Add(1)
-		go func() {
-			defer open.Done()
+		open.Go(func() {
 			left := time.Now().UnixMilli()
 			status, text := request()
 			fmt.Println(left, status, text)
-		}()
+		})
 	}
 	open.Wait()
 }

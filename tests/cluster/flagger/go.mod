@@ -1,6 +1,6 @@
 module coalmine.dev/cluster/flagger
 
-go 1.26.0
+go 1.27
 
 tool github.com/fluxcd/flagger/cmd/flagger
 

@@ -1,6 +1,6 @@
 module flux-apply
 
-go 1.26.0
+go 1.27
 
 require (
 	github.com/fluxcd/pkg/ssa v0.77.0
