@@ -12,6 +12,9 @@ jobs:
     runs-on: macos-15
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-node@8fccf151e3ba8038c300f83b40c8fd1e94f9c5ce # v7.2.0
+        with:
+          node-version: 26
       - run: brew install bash llvm make gnu-tar pkgconf check gnuplot libmicrohttpd openssl libyaml cjson utf8proc zstd
       # The suites below need Check alone, and none of the other programs of `make check`.
       - run: echo "CC=$(brew --prefix llvm)/bin/clang" >>"$GITHUB_ENV"
