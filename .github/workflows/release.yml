@@ -44,7 +44,7 @@ jobs:
   cluster:
     needs: plan
     if: needs.plan.outputs.action == 'publish' || needs.plan.outputs.action == 'rehearse'
-    runs-on: ubuntu-26.04 # has clang 22 and conda; a container could not make network namespaces
+    runs-on: ubuntu-26.04 # has clang 22; a container could not make network namespaces
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -55,8 +55,8 @@ jobs:
           go-version: "1.27"
           check-latest: true
       - run: |
-          "$CONDA/bin/conda" create --yes --quiet --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
-          sudo install "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin
+          /home/linuxbrew/.linuxbrew/bin/brew install --quiet micromamba
+          sudo ln -s /home/linuxbrew/.linuxbrew/bin/micromamba /usr/local/bin
       - shell: bash # with pipefail
         run: |
           sudo env "PATH=$PATH" make -s -j"$(nproc)" cluster-check PREBUILT=1 PLANES="recorded deploy in-place" LIVES=helm4 SITUATIONS=verdicts |

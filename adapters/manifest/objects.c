@@ -328,6 +328,7 @@ struct object_match objects_find(const struct objects *all, struct object_query 
     struct search s = {.query = &q};
     struct object_range namesakes;
 
+    /* NOLINTBEGIN(clang-analyzer-core.StackAddressEscape): s.best does not point to the query */
     if (q.name == NULL || *q.name == '\0')
         return s.best;
     if (all->by_name == NULL) {
@@ -345,6 +346,7 @@ struct object_match objects_find(const struct objects *all, struct object_query 
     else
         consider_range(&s, namesakes);
     return s.best;
+    /* NOLINTEND(clang-analyzer-core.StackAddressEscape) */
 }
 
 bool objects_hide(const struct objects *all, const struct object *from, const struct object *o)

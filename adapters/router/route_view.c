@@ -518,5 +518,6 @@ struct route_view route_view_read(struct arena *arena, enum route_kind kind,
     r.next_rule = &r.view.rules;
     if (kind < ROUTE_NONE && arena != NULL)
         kinds[kind].read(&r, spec);
+    /* NOLINTNEXTLINE(clang-analyzer-core.StackAddressEscape): only r.next_rule points into r */
     return r.view;
 }

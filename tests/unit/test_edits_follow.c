@@ -601,7 +601,8 @@ static void live(const struct provider *provider, uint64_t seed, bool is_in_git)
 
 START_TEST(edited_objects_equal_those_of_a_new_installation)
 {
-    const uint64_t seeds = getenv("EDIT_SEEDS") ? strtoull(getenv("EDIT_SEEDS"), NULL, 10) : SEEDS;
+    const char *wanted = getenv("EDIT_SEEDS");
+    const uint64_t seeds = wanted ? strtoull(wanted, NULL, 10) : SEEDS;
 
     for (uint64_t seed = 0; seed < seeds; seed++) {
         live(&providers[_i], seed * COUNT(providers) + (uint64_t)_i, false);

@@ -89,6 +89,7 @@ static void setup(void)
     arena = arena_new(0);
     http = http_client_curl_new();
     listener = socket(AF_INET, SOCK_STREAM, 0);
+    ck_assert(listener >= 0);
     ck_assert(bind(listener, (struct sockaddr *)&a, sizeof a) == 0 && listen(listener, 8) == 0);
     ck_assert_int_eq(getsockname(listener, (struct sockaddr *)&a, &len), 0);
     port = ntohs(a.sin_port);

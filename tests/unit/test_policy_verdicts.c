@@ -275,7 +275,8 @@ static void write_policy(FILE *f, const struct policy *p)
 static int run_test(const struct policy *p, cJSON **ret_report)
 {
     char path[] = "/tmp/coalmine-policy-XXXXXX", text[1 << 16];
-    FILE *f = fdopen(mkstemp(path), "w");
+    const int fd = mkstemp(path);
+    FILE *f = fd >= 0 ? fdopen(fd, "w") : NULL;
     const char *report = arena_printf(arena, "%s.json", path);
     int status;
 

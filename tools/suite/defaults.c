@@ -102,7 +102,7 @@ void suite_tell_defaults(struct strbuf *out, const struct test_case *c, const st
     const ms_t usual_limit_ms = run->plan.limit_ms - run->extra_limit_ms;
     struct strbuf text = STRBUF_INIT;
 
-    for (uint16_t i = 0; i < s->canary_count; i++)
+    for (uint16_t i = 0; i < (uint16_t)s->canary_count; i++)
         tell_of_canary(out, &s->canaries[i], find_quiet_hook(run, record, i, has_cause), has_cause);
     if (run->extra_limit_ms > 0 && record->info.end_ms - record->info.epoch_ms > usual_limit_ms)
         strbuf_addf(&text,
