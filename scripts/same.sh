@@ -25,11 +25,11 @@ compare() { # PROGRAM NAME
 }
 
 compare "${BUILD:-build}/coalmine" "the flags of make"
-for compiler in gcc clang-22; do
+for compiler in $(printf '%s\n' "$(scripts/compiler)" clang-22 | uniq); do
     for level in -O0 -O3; do
         here=$build/$compiler$level
         # warnings are counted at the level that is shipped: others see less, or guess more
-        make -s WERROR= BUILD="$here" CC=$compiler OPT=$level "$here/coalmine"
+        make -s WERROR= BUILD="$here" CC="$compiler" OPT=$level "$here/coalmine"
         compare "$here/coalmine" "$compiler $level"
     done
 done

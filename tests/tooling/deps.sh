@@ -39,6 +39,9 @@ try 2 "no group 'nosuch'" nosuch
 unset MAKEFLAGS MAKELEVEL
 got=$(make BUILD="$work/build" CC=false NO_APT=1 "$work/build/.deps-build" 2>&1) && [[ $got == *libyaml-dev* ]] && [ ! -e "$work/build/.deps-build" ] ||
     { echo "with NO_APT, make must name what is missing, go on, and write no stamp: $got"; failed=1; }
+printf '#!/bin/sh\nexec cc -U__GNUC__ -U__clang_major__ "$@"\n' >"$work/old-cc" && chmod +x "$work/old-cc"
+! got=$(make BUILD="$work/build" CC="$work/old-cc" NO_APT=1 "$work/build/obj/engine/num.o" 2>&1) && [[ $got == *'too old; install GCC 16 or clang 22'* ]] ||
+    { echo "make must refuse an old compiler: $got"; failed=1; }
 ! got=$(make -n BUILD="$work/build" SYSTEM=Darwin check 2>&1) && [[ $got == *'needs Linux'*'coalmine test scenarios'* ]] ||
     { echo "make check on another system: $got"; failed=1; }
 [ "$(grep -cE '`(dnf install|apk add|brew install) [^`]*gnuplot' docs/reference/install.md)" = 3 ] ||

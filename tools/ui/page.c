@@ -4,10 +4,18 @@
 #include <zstd.h>
 
 #include "tools/ui/internal.h"
-#include "ui_page.h"
 
 #define NONCE_MARK "COALMINE_NONCE"
 #define KEY_MARK "COALMINE_KEY"
+
+static const unsigned char page_bytes[] = {
+#if __has_embed("ui/dist/index.html")
+#embed "ui/dist/index.html" suffix(, )
+#else
+#embed "tools/ui/fallback.html" suffix(, )
+#endif
+    0};
+static const char *const ui_page = (const char *)page_bytes;
 
 static void add_policy(struct server_call *call, const char *nonce)
 {
