@@ -15,7 +15,9 @@
 #include "tools/check/check.h"
 #include "bench/count.h"
 
-constexpr int DOCUMENTS = 4000, ROUNDS = 11, STARTS = 41;
+constexpr int DOCUMENTS = 4000;
+constexpr int ROUNDS = 11;
+constexpr int STARTS = 41;
 #define WANTED 0.55 /* of bare libyaml */
 
 static _Noreturn void die(const char *what)

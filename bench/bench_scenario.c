@@ -153,7 +153,8 @@ static double library_size(const char *program)
 /* Measure `simulate --start any` on a day with a row per minute, under two settings. */
 static void measure_starts(const char *program)
 {
-    constexpr int MINUTES = 1440, STARTS = 2 * MINUTES;
+    constexpr int MINUTES = 1440;
+    constexpr int STARTS = 2 * MINUTES;
     char csv[512], yaml[512], arguments[600];
     FILE *rows = fopen(built(csv, "bench/day.csv"), "w");
     FILE *replay = fopen(built(yaml, "bench/day.yaml"), "w");

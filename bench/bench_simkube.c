@@ -13,7 +13,9 @@
 #include "testbed/simkube/api.h"
 #include "bench/count.h"
 
-constexpr int LIVES = 300, COUNTED = 20, WATCHES = 4;
+constexpr int LIVES = 300;
+constexpr int COUNTED = 20;
+constexpr int WATCHES = 4;
 
 #define APPS "/apis/apps/v1/namespaces/default/deployments"
 #define CORE "/api/v1/namespaces/default"

@@ -12,7 +12,10 @@
 #include "tools/whatif/whatif.h"
 #include "bench/count.h"
 
-constexpr int RUNS = 100000, COUNTED = 2000, ROUNDS = 5, MILLION = 1000000;
+constexpr int RUNS = 100000;
+constexpr int COUNTED = 2000;
+constexpr int ROUNDS = 5;
+constexpr int MILLION = 1000000;
 
 /* Version 0.18.1 knew no lost errors, and took this many instructions for the quiet rollout. */
 #define QUIET_WITH_EXACT_WINDOWS 12159

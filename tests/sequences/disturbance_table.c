@@ -139,7 +139,8 @@ static const struct {
 
 /* Smaller differences from the plain Deployment come from the times at which pods happen to start.
  */
-constexpr int UNSERVED_NOISE_S = 5, RELAPSE_NOISE_S = 3;
+constexpr int UNSERVED_NOISE_S = 5;
+constexpr int RELAPSE_NOISE_S = 3;
 /* An undisturbed release takes less time than this, and a plain Deployment is done by then. */
 enum { RELEASE_S = 3600 };
 /* A dead node delays a release by up to this time. */

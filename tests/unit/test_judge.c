@@ -108,7 +108,8 @@ END_TEST
 
 START_TEST(mann_whitney_keeps_its_level_and_has_power)
 {
-    constexpr int RUNS = 20000, N = 20;
+    constexpr int RUNS = 20000;
+    constexpr int N = 20;
     struct judge_spec j = {.kind = JUDGE_MANN_WHITNEY, .alpha = 0.01};
     struct rng r = rng_init(34, 0, 0);
     int alarms = 0, found = 0;

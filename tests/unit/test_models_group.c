@@ -253,7 +253,8 @@ static const struct {
 /* Releases come all through a week. The first step is one interval after the start. */
 START_TEST(releases_wait_for_their_window_as_long_as_in_the_simulator)
 {
-    constexpr int RELEASES = 144, APART_MS = WEEK_MS / RELEASES;
+    constexpr int RELEASES = 144;
+    constexpr int APART_MS = WEEK_MS / RELEASES;
     int count = windows[_i].count, waiting = 0, above_median = 0, above_p90 = 0;
     struct window_wait wait = {0};
     ms_t longest_ms = 0;

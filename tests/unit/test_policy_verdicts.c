@@ -15,7 +15,10 @@
 #include "tests/support/prometheus.h"
 #include "tests/support/suite.h"
 
-constexpr int ROUNDS = 7, SCRAPE_S = 15, SCRAPES = 10, RELEASE_S = 600;
+constexpr int ROUNDS = 7;
+constexpr int SCRAPE_S = 15;
+constexpr int SCRAPES = 10;
+constexpr int RELEASE_S = 600;
 
 static struct arena *arena;
 static int64_t start_s;

@@ -12,7 +12,10 @@
 #include "tests/support/suite.h"
 #include "tools/init/series/prometheus.h"
 
-constexpr int QUERIES = 600, SCRAPE_S = 16, SCRAPES = 60, STREAMS = 6;
+constexpr int QUERIES = 600;
+constexpr int SCRAPE_S = 16;
+constexpr int SCRAPES = 60;
+constexpr int STREAMS = 6;
 
 static struct arena *arena;
 static int64_t end_s;

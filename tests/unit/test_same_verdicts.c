@@ -21,7 +21,11 @@
 #include "tests/support/policies.h"
 #include "tests/support/suite.h"
 
-constexpr int SEEDS = 140, RUNS = 100, MINUTES = 70, START_S = 600, REPLICAS = 10;
+constexpr int SEEDS = 140;
+constexpr int RUNS = 100;
+constexpr int MINUTES = 70;
+constexpr int START_S = 600;
+constexpr int REPLICAS = 10;
 /* Ticks come a moment after the full minute, so a lull reaches a little beyond its minutes. */
 enum { EDGE_S = 8 };
 /* Together, the outages of the metric server are longer than the progress deadline. */

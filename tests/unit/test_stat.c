@@ -100,7 +100,8 @@ END_TEST
  * says. */
 START_TEST(draws_follow_the_whole_distribution)
 {
-    constexpr int DRAWS = 300000, BINS = 120;
+    constexpr int DRAWS = 300000;
+    constexpr int BINS = 120;
     static int poisson[BINS], binomial[BINS];
     struct rng r = rng_init(13, 0, 0);
     double chi_p = 0, chi_b = 0;

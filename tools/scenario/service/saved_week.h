@@ -10,7 +10,8 @@
 
 #define WEEK_NO_DATA "no data"
 
-constexpr int WEEK_DAYS_MAX = 31, WEEK_RPS_MAX = 10000000;
+constexpr int WEEK_DAYS_MAX = 31;
+constexpr int WEEK_RPS_MAX = 10000000;
 
 /* A period that lasts until the next row's start, or until the table's end. */
 struct week_row {
