@@ -52,9 +52,11 @@ def test_large_responses_share_the_room_of_their_namespace():
     servers["large.example"] = never_ending
     servers["neighbour.example"] = lambda _: (200, value(99)[1] + " " * 200000)
     metric = cluster.metric("large", "large.example")
+    apps = [App(cluster, "large", f"web{i}", threshold=99) for i in range(6)]
+    until(lambda: all(app.phase() == "Initialized" for app in apps))  # an installation would need room too
     # Each of them waits for a response during half of its interval, so three overlap however their ticks fall.
-    for app in [App(cluster, "large", f"web{i}", threshold=99, metrics=[metric]) for i in range(6)]:
-        app.deploy()
+    for app in apps:
+        app.deploy(metrics=[metric])
     until(lambda: "too many large responses" in cluster.operator.log())
     neighbour = App(cluster, "neighbour", iterations=9, metrics=[cluster.metric("neighbour", "neighbour.example")]).deploy()
     neighbour.expect("rolled back")
