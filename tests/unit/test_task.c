@@ -214,11 +214,10 @@ static void counter(void *arg)
     }
 }
 
-/* Where the task's stack is. */
+/* Where the task's stack is. AddressSanitizer may keep a local variable elsewhere. */
 static void note_stack(void *arg)
 {
-    char here = 0;
-    char *place = &here;
+    char *place = __builtin_frame_address(0);
 
     memcpy(arg, &place, sizeof place);
 }
