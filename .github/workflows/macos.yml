@@ -16,8 +16,8 @@ jobs:
         with:
           node-version: 26
       - run: brew install bash llvm make gnu-tar pkgconf check gnuplot libmicrohttpd openssl libyaml cjson utf8proc zstd
-      # The suites below need Check alone, and none of the other programs of `make check`.
       - run: echo "CC=$(brew --prefix llvm)/bin/clang" >>"$GITHUB_ENV"
+      # The suites below need Check alone, and none of the other programs of `make check`.
       - run: CPATH=$(brew --prefix check)/include gmake -s -j3 NO_APT=1 ui build/tests/test_task build/tests/test_loop
       - run: build/coalmine test scenarios
       - run: build/tests/test_task && build/tests/test_loop

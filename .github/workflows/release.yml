@@ -54,6 +54,7 @@ jobs:
         with:
           go-version: "1.27"
           check-latest: true
+      # GitHub's runner has Homebrew at this path, but not on its PATH.
       - run: |
           /home/linuxbrew/.linuxbrew/bin/brew install --quiet micromamba
           sudo ln -s /home/linuxbrew/.linuxbrew/bin/micromamba /usr/local/bin

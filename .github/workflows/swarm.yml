@@ -34,7 +34,6 @@ jobs:
     container:
       image: debian:12
     steps:
-      # With llvm, the sanitizers name the functions in a backtrace.
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
