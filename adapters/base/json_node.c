@@ -345,8 +345,14 @@ cJSON *json_node_new(int type)
 {
     cJSON *v = malloc(sizeof(cJSON));
 
-    if (v)
-        *v = (cJSON){.type = type};
+    if (v == NULL)
+        return NULL;
+    /* With an initializer, GCC calls calloc instead, which misses glibc's cache of small blocks. */
+    v->next = v->prev = v->child = NULL;
+    v->valuestring = v->string = NULL;
+    v->type = type;
+    v->valueint = 0;
+    v->valuedouble = 0;
     return v;
 }
 
