@@ -325,15 +325,25 @@ START_TEST(a_canary_of_another_target_gets_the_service)
 }
 END_TEST
 
-START_TEST(the_primary_of_an_earlier_target_goes_with_the_canary)
+static void add_next_target(void)
 {
-    install();
     opworld_apply(&w, "{apiVersion: apps/v1, kind: Deployment, metadata: {name: next, namespace: "
                       "test}, spec: {selector: {matchLabels: {app: next}}, template: {metadata: "
                       "{labels: {app: next}}, spec: {containers: [{name: c, image: 'next:1'}]}}}}");
+}
+
+static void name_next_target(void)
+{
     opworld_patch(
         &w, CANARY,
         "{\"spec\":{\"targetRef\":{\"name\":\"next\"},\"service\":{\"name\":\"podinfo\"}}}");
+}
+
+START_TEST(the_primary_of_an_earlier_target_goes_with_the_canary)
+{
+    install();
+    add_next_target();
+    name_next_target();
     opworld_run_for(&w, 180000);
     ck_assert_str_eq(selected(), "next-primary");
     opworld_delete(&w, CANARY);
@@ -341,6 +351,66 @@ START_TEST(the_primary_of_an_earlier_target_goes_with_the_canary)
     ck_assert(!deployment("podinfo-primary") && !deployment("next-primary"));
     ck_assert_str_eq(selected(), "next");
     ck_assert_uint_eq(json_count(object_owners(service("podinfo"))), 0);
+    opworld_release(&w);
+}
+END_TEST
+
+static uint64_t kill_after_deletion, requests_before_deletion;
+static bool next_has_served;
+
+static void edit_and_delete(struct opworld *v)
+{
+    name_next_target();
+    opworld_delete(v, CANARY);
+    requests_before_deletion = v->requests;
+    v->kill_at = kill_after_deletion > 0 ? v->requests + kill_after_deletion : UINT64_MAX;
+    v->later = NULL;
+}
+
+static void assert_next_keeps_the_service(void *ctx, const struct simkube_write *write)
+{
+    const cJSON *selector = json_at(service("podinfo"), "spec", "selector", NULL);
+
+    (void)ctx;
+    ck_assert_msg(simkube_ready_pods(w.k, "test", selector) > 0 && service(destination()),
+                  "killed at %llu: nothing serves after a write of %s",
+                  (unsigned long long)kill_after_deletion, write->resource);
+    ck_assert_msg(!next_has_served || strcmp(selected(), "next") == 0,
+                  "killed at %llu: the Service has returned to %s",
+                  (unsigned long long)kill_after_deletion, selected());
+    next_has_served = strcmp(selected(), "next") == 0;
+}
+
+START_TEST(no_crash_takes_the_service_from_the_target_of_an_edit)
+{
+    struct simkube *before;
+    int64_t now_ms;
+    uint64_t count = 0, moved = 0;
+
+    install();
+    add_next_target();
+    opworld_run_for(&w, 30000);
+    before = w.k;
+    now_ms = w.now_ms;
+    for (kill_after_deletion = 0; kill_after_deletion <= count; kill_after_deletion++) {
+        w.k = simkube_fork(before, 11);
+        w.now_ms = now_ms;
+        w.kill_at = UINT64_MAX;
+        w.kill_after = _i == 0;
+        w.ends_when_dead = true;
+        w.later = edit_and_delete;
+        w.later_ms = 5000;
+        next_has_served = false;
+        simkube_observe(w.k, assert_next_keeps_the_service, NULL);
+        opworld_run_restarting(&w, 90000);
+        count = kill_after_deletion == 0 ? w.requests - requests_before_deletion : count;
+        moved += next_has_served;
+        ck_assert_ptr_null(deployment("podinfo-primary"));
+        ck_assert_str_eq(destination(), "podinfo");
+        simkube_free(w.k);
+    }
+    ck_assert_uint_gt(moved, 10);
+    w.k = before;
     opworld_release(&w);
 }
 END_TEST
@@ -416,6 +486,7 @@ static const struct test tests[] = {
     TEST(a_new_canary_adopts_all_that_was_kept),
     TEST(a_canary_of_another_target_gets_the_service),
     TEST(the_primary_of_an_earlier_target_goes_with_the_canary),
+    TEST_TIMES(no_crash_takes_the_service_from_the_target_of_an_edit, 2),
     TEST(an_orphan_outlives_its_target),
     TEST(the_profile_of_flagger_leaves_only_the_canary_as_owner),
     TEST(a_cluster_that_refuses_owners_is_not_asked_again),

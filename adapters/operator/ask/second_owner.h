@@ -17,6 +17,8 @@ void owner_pair_peek(struct op_tick *t, struct owner_pair *ret_pair);
 /* Does the target keep the primary alive? */
 bool owner_pair_holds(const struct owner_pair *pair);
 void owner_pair_release(struct owner_pair *pair);
+/* Does the Canary's Service select the pods of `workload`? Also true if there is no Service. */
+bool apex_selects(struct op_tick *t, const cJSON *workload);
 
 /* ---- deletion_note.c ---- */
 
@@ -44,6 +46,18 @@ bool target_has_rejected_version(struct op_tick *t, const cJSON *status, bool *r
  * the installation writes anything. Returns 0 or -Exxx.
  */
 int second_owner_adopt(struct op_tick *t);
+
+/*
+ * If an edit of targetRef has left a primary behind, note on it that the tick's target gets the
+ * Service. Call this before the Service moves. Returns false, with t->text, if the move should wait
+ * for another try.
+ */
+bool second_owner_note_successor(struct op_tick *t);
+/*
+ * Does the Service select the successor in the `note`, and has that an available pod? Returns 1, 0,
+ * or -Exxx with t->text.
+ */
+int second_owner_successor_serves(struct op_tick *t, const cJSON *note);
 
 enum owner_end {
     OWNERS_DROP,    /* all objects stay, and lose their second owner */

@@ -1,0 +1,13 @@
+life: v1
+title: the finalizer's move of the Service outlasts a restart
+canary: {service: {name: podinfo, port: 80}, revertOnDeletion: true}
+world: {startup: 8s}
+until: 8m
+timeline:
+  - {at: 62s, edit: {targetRef: {name: other}}}
+  - {at: 74s, delete: true}
+  - {at: 74s, request: 20, away: 1m}
+expect: {serving: 3, canaryPods: 0, primaryPods: 0}
+--- {apiVersion: v1, kind: Service, metadata: {name: podinfo}, spec: {selector: {app: podinfo}, ports: [{name: http, port: 80}]}}
+--- {apiVersion: networking.istio.io/v1beta1, kind: VirtualService, metadata: {name: podinfo}, spec: {hosts: [podinfo], http: [{route: [{destination: {host: podinfo}}]}]}}
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: other}, spec: {replicas: 3, selector: {matchLabels: {app: other}}, template: {metadata: {labels: {app: other}}, spec: {containers: [{name: podinfo, image: "podinfo:v1"}]}}}}
