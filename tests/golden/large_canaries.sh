@@ -128,4 +128,10 @@ test_diff_comments_if_only_an_outage_is_too_large() {
     says 'some faults were not tried'
 }
 
+test_a_scenario_with_too_many_canaries_is_refused() {
+    { echo canary: && printf -- '- {name: a%d}\n' {0..65535}; } >many.yaml
+    exits 3 "$coalmine" simulate many.yaml
+    says 'the scenario has 65536 Canaries, expected at most 65,535'
+}
+
 run_cases

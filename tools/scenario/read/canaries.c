@@ -13,10 +13,11 @@ static struct canary_draft *add_draft(struct loader *l, const struct document *d
 {
     struct canary_draft *c = grow_add(l->arena, &l->canaries, sizeof *c);
     const struct node **slot = c ? grow_add(l->arena, &c->objects, sizeof *slot) : NULL;
+    const struct node **root = grow_add(l->arena, &l->roots, sizeof *root);
 
-    if (!slot)
+    if (!slot || !root)
         return NULL;
-    *slot = doc->root;
+    *slot = *root = doc->root;
     c->file = doc->file;
     c->object = doc->root;
     c->name = document_name(doc);
@@ -47,8 +48,10 @@ static struct document *object_at(struct loader *l, size_t index)
 
 static bool is_played(struct loader *l, size_t index)
 {
-    for (size_t i = 0; i < l->canaries.count; i++)
-        if (draft_at(l, i)->object == object_at(l, index)->root)
+    const struct node *const *roots = l->roots.items, *root = object_at(l, index)->root;
+
+    for (size_t i = 0; i < l->roots.count; i++)
+        if (roots[i] == root)
             return true;
     return false;
 }
