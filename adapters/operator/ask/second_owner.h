@@ -49,15 +49,15 @@ int second_owner_adopt(struct op_tick *t);
 
 /*
  * If an edit of targetRef has left a primary behind, note on it that the tick's target gets the
- * Service. Call this before the Service moves. Returns false, with t->text, if the move should wait
- * for another try.
+ * Service. Call this before the Service moves. A failure is ignored, because the Service may have no
+ * pods until it moves.
  */
-bool second_owner_note_successor(struct op_tick *t);
+void second_owner_note_successor(struct op_tick *t);
 /*
- * Does the Service select the successor in the `note`, and has that an available pod? Returns 1, 0,
- * or -Exxx with t->text.
+ * Does the Service select the successor in the `note`? With `needs_pod`, the successor must also
+ * have an available pod. Returns 1, 0, or -Exxx with t->text.
  */
-int second_owner_successor_serves(struct op_tick *t, const cJSON *note);
+int second_owner_selects_successor(struct op_tick *t, const cJSON *note, bool needs_pod);
 
 enum owner_end {
     OWNERS_DROP,    /* all objects stay, and lose their second owner */
