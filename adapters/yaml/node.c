@@ -235,7 +235,9 @@ static bool set_map(const struct room *room, struct node *n, const cJSON *v)
     n->u.map.count = count;
     for (const cJSON *item = v->child; m && item; item = item->next, m++) {
         m->key_len = strlen(item->string);
-        m->key = keep_text(room->texts, item->string, m->key_len);
+        m->key = item->type & cJSON_StringIsConst /* one of json_node.c's static names */
+                     ? item->string
+                     : keep_text(room->texts, item->string, m->key_len);
         m->value = read_json(room, item);
         if (!m->key || !m->value)
             return false;
