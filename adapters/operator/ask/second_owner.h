@@ -49,8 +49,8 @@ int second_owner_adopt(struct op_tick *t);
 
 /*
  * If an edit of targetRef has left a primary behind, note on it that the tick's target gets the
- * Service. Call this before the Service moves. A failure is ignored, because the Service may have no
- * pods until it moves.
+ * Service. Call this before the Service moves. A write that still fails after the client's retries
+ * is ignored, because the Service may have no pods until it moves.
  */
 void second_owner_note_successor(struct op_tick *t);
 /*
