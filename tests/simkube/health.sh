@@ -11,7 +11,7 @@ failed=0
 
 tools=$(tests/cluster/tools) || { echo "$tools"; exit 77; }
 PATH=$tools:$PATH
-(eval "${RESTORE_PROXY-}" && env -u CC ${NO_DOWNLOADS:+GOPROXY=off} CGO_ENABLED=0 go build -C tests/simkube/health -o "$dir/health" .) || exit 77
+(eval "${RESTORE_PROXY-}" && env -u CC ${NO_DOWNLOADS:+GOPROXY=off} CGO_ENABLED=0 go build -C tests/simkube/health -trimpath -o "$dir/health" .) || exit 77
 
 "$coalmine" cluster --port 0 --apply crds/canary.yaml --apply crds/metrictemplate.yaml --apply crds/alertprovider.yaml \
     --write-kubeconfig "$dir/kubeconfig" >"$dir/url" &
