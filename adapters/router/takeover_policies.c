@@ -117,13 +117,19 @@ static void add_route_loss(const struct policy_search *p, const struct node *pol
 {
     const struct takeover_search *s = p->s;
 
-    takeover_add(s, authenticates(p, policy) ? LOSS_STOPS : LOSS_ALERTS, "PolicyLost",
-                 build_text("%s %s.%s is for %s%s%s%s %s, but the Canary's route takes those "
-                            "requests without it: let it, or a copy in namespace %s, name %s %s "
-                            "without a sectionName",
-                            p->kind->resource.kind, name_of(policy), at->ns,
-                            *section ? "rule " : "", section, *section ? " of " : "", at->kind,
-                            at->name, s->ns, at->kind, s->apex));
+    takeover_add(
+        s,
+        &(struct loss_report){
+            .effect = authenticates(p, policy) ? LOSS_STOPS : LOSS_ALERTS,
+            .reason = "PolicyLost",
+            .rule = "CM737",
+            .object = {p->kind->resource.kind, at->ns, name_of(policy)},
+            .edit = or_abort(arena_printf(
+                p->arena, "let it, or a copy in namespace %s, name %s %s without a sectionName",
+                s->ns, at->kind, s->apex))},
+        "%s %s.%s is for %s%s%s%s %s, but the Canary's route takes those requests without it",
+        p->kind->resource.kind, name_of(policy), at->ns, *section ? "rule " : "", section,
+        *section ? " of " : "", at->kind, at->name);
 }
 
 /* `names` lists the policies of the whole route `at`, and those of the Canary's route. */
@@ -233,11 +239,15 @@ static void compare_side(const struct policy_search *p, const struct node *polic
 
     for (const cJSON *name = names.before->child; name != NULL; name = name->next) {
         if (!policy_is_covered(name->valuestring, names, suffix, true))
-            takeover_add(s, stops ? LOSS_STOPS : LOSS_ALERTS, "PolicyLost",
-                         build_text("%s %s.%s is for Service %s, but the Canary routes to "
-                                    "%s-primary and %s-canary: apply it to both of them",
-                                    p->kind->resource.kind, name->valuestring, s->ns, s->apex,
-                                    s->apex, s->apex));
+            takeover_add(
+                s,
+                &(struct loss_report){.effect = stops ? LOSS_STOPS : LOSS_ALERTS,
+                                      .reason = "PolicyLost",
+                                      .rule = "CM720",
+                                      .object = {p->kind->resource.kind, s->ns, name->valuestring},
+                                      .edit = "apply it to both of them"},
+                "%s %s.%s is for Service %s, but the Canary routes to %s-primary and %s-canary",
+                p->kind->resource.kind, name->valuestring, s->ns, s->apex, s->apex, s->apex);
     }
     policy_names_release(names);
 }

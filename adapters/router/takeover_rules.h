@@ -20,11 +20,11 @@ cJSON *takeover_read(const struct router_request *q, const struct resource *kind
 /* List the objects of a kind in `ns`, or everywhere if that is NULL. The caller frees the list. */
 cJSON *takeover_list(const struct router_request *q, const struct resource *kind, const char *ns);
 /*
- * Add a loss, and free `text`. An unproven loss counts only before the takeover, because a working
- * setup could never end it.
+ * Add a loss, which `format` describes. An unproven loss counts only before the takeover, because a
+ * working setup could never end it.
  */
-void takeover_add(const struct takeover_search *s, enum loss_effect effect, const char *reason,
-                  char *text);
+void takeover_add(const struct takeover_search *s, const struct loss_report *report,
+                  const char *format, ...) __attribute__((format(printf, 3, 4)));
 
 void takeover_find_policies(const struct takeover_search *s);
 /* traefik.c: Does the Canary's port only imply h2c, while Traefik's default for it is TLS? */
