@@ -138,7 +138,7 @@ static void end_tick(struct tick *t)
     if (!has(t, F_MEND | F_COMMAND_ONLY))
         t->r->pods_failed = false; /* a new interval begins */
     t->r->waits = t->r->stage = 0;
-    t->r->canary_overdue = t->r->recreates = t->r->too_soon = false;
+    t->r->canary_overdue = t->r->recreates = t->r->too_soon = t->r->is_frozen = false;
     leave_procedures(t->r);
     t->r->ask_kind = ASK_NONE;
     t->out->ask.kind = ASK_DONE;
@@ -175,7 +175,7 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
     r->denial = DENIAL_NONE;
     r->waits = FOR_UNSEEN;
     r->stage = RELEASE_UNKNOWN;
-    r->canary_overdue = r->recreates = r->too_soon = false;
+    r->canary_overdue = r->recreates = r->too_soon = r->is_frozen = false;
     r->primary = WEIGHT_TOTAL;
     r->canary = 0;
     r->cursor = 0;

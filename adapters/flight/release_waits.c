@@ -57,6 +57,7 @@ void release_add_to_pattern(struct release_tick *t, const struct ask *ask, const
                                a->crashes,
                                a->target_paused,
                                a->alerts_denied,
+                               a->is_frozen,
                                side_of_bounds(t->spec, ask, a->value)};
 
     t->pattern = (uint32_t)mix(t->pattern, fields, sizeof fields / sizeof *fields);

@@ -4,8 +4,13 @@
 
 #include "adapters/operator/operator.h"
 
-/* Marks a Canary that was paused with all others. Each command but approve removes the mark. */
+/* Marks a Canary that was paused with all others. Only approve and abort leave the mark. */
 #define PAUSED_WITH_ALL "pause.coalmine.dev/all"
+
+static inline bool has_freeze_mark(const cJSON *canary)
+{
+    return json_at(canary, "metadata", "annotations", PAUSED_WITH_ALL, nullptr) != nullptr;
+}
 
 enum pause_result {
     PAUSE_SENT,

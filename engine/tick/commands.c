@@ -131,6 +131,12 @@ static bool rests_paused(const struct tick *t)
            !has(t, F_INITIALISING | F_IN_PROGRESS);
 }
 
+/* An abort ends the pause, so that the fix can start. It does not end a freeze. */
+static bool command_ends_pause(const struct tick *t)
+{
+    return is_paused(t) && !(t->r->command == COMMAND_ABORT && t->r->is_frozen);
+}
+
 flow_t run_user_command(struct tick *t)
 {
     struct rollout *r = t->r;
@@ -154,7 +160,7 @@ flow_t run_user_command(struct tick *t)
             refuse_command(t, REFUSED_TARGET_PAUSED);
         if (r->command == COMMAND_NONE)
             return after_command(t);
-        if (is_paused(t))
+        if (command_ends_pause(t))
             memory(t)->paused = false; /* the command's next save stores this */
         if (r->command == COMMAND_ABORT && has(t, F_WAITING | F_ANALYSING))
             CALL(abort_release(t));

@@ -42,6 +42,7 @@ static void take_status(struct tick *t)
     take_confirmation(t);
     r->iterations = t->s->analysis.iterations;
     r->match = t->s->analysis.match_count > 0;
+    r->is_frozen = t->a->is_frozen;
     set_facts(t);
     if (t->a->target_paused && has(t, F_IN_PROGRESS))
         r->facts |= F_TARGET_PAUSED | F_COMMAND;

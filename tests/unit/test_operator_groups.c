@@ -450,6 +450,77 @@ START_TEST(pause_all_does_not_replace_an_abort)
 }
 END_TEST
 
+static void abort_web(struct opworld *v)
+{
+    const struct command_order order = {.command = "abort", .now_ms = v->now_ms};
+    cJSON *patch = command_patch(&order, "", 0);
+    char *text = json_print(patch);
+
+    opworld_patch(v, CANARIES "web", text);
+    free(text);
+    json_free(patch);
+}
+
+static void freeze_a_release(void)
+{
+    install_members("");
+    opworld_set_image(&w, "web", "app:2");
+    opworld_run_for(&w, 25000);
+    command_all_and_run("pause");
+    ck_assert_int_eq(weight_of("web"), 20);
+}
+
+static void abort_and_deploy_a_fix(void)
+{
+    abort_web(&w);
+    opworld_run_for(&w, 30000);
+    ck_assert(is_in("web", "Failed") && weight_of("web") == 0);
+    opworld_set_image(&w, "web", "app:3");
+    opworld_run_for(&w, 200000);
+}
+
+START_TEST(a_freeze_outlasts_an_abort)
+{
+    freeze_a_release();
+    start_recording((struct flight_options){0});
+    abort_and_deploy_a_fix();
+    ck_assert(is_in("web", "Failed"));
+    command_all_and_run("resume");
+    ck_assert_int_eq(results[PAUSE_SENT], 3);
+    ck_assert(is_in("web", "Succeeded"));
+    stop_recording();
+    expect_all_the_same();
+    recorded_teardown();
+}
+END_TEST
+
+START_TEST(resume_all_waits_for_an_abort_in_a_freeze)
+{
+    freeze_a_release();
+    abort_web(&w);
+    command_all_and_run("resume");
+    ck_assert_int_eq(results[PAUSE_SENT], 3);
+    ck_assert(is_in("web", "Failed") && weight_of("web") == 0);
+    opworld_set_image(&w, "web", "app:3");
+    opworld_run_for(&w, 200000);
+    ck_assert(is_in("web", "Succeeded"));
+    recorded_teardown();
+}
+END_TEST
+
+START_TEST(an_abort_ends_a_pause_that_came_after_a_freeze)
+{
+    freeze_a_release();
+    opworld_patch(&w, CANARIES "web", COMMAND("resume")); /* by hand, so the mark stays */
+    opworld_run_for(&w, 5000);
+    opworld_patch(&w, CANARIES "web", COMMAND("pause"));
+    opworld_run_for(&w, 5000);
+    abort_and_deploy_a_fix();
+    ck_assert(is_in("web", "Succeeded"));
+    recorded_teardown();
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST(after_a_restart_a_fix_brings_the_others_along),
     TEST_EACH(a_member_that_leaves_takes_nobody_back, ways_out),
@@ -460,6 +531,9 @@ static const struct test tests[] = {
     GROUP("pause all"),
     TEST(pause_all_holds_everything_and_resume_all_keeps_an_earlier_pause),
     TEST_TIMES(pause_all_does_not_replace_an_abort, 2),
+    TEST(a_freeze_outlasts_an_abort),
+    TEST(resume_all_waits_for_an_abort_in_a_freeze),
+    TEST(an_abort_ends_a_pause_that_came_after_a_freeze),
     GROUP("crashes", .timeout_s = 600),
     TEST(killed_anywhere_a_group_goes_back_together),
     TEST(killed_anywhere_a_group_is_promoted_as_a_whole),
