@@ -21,6 +21,7 @@ struct diff_file {
 struct diff_inputs {
     const struct args *args;
     struct arena *arena;
+    const char *const *exclude;            /* of .coalmine.yaml; ends with NULL */
     struct diff_file *scenarios;           /* files, folders and globs */
     struct diff_file *shared;              /* files of objects, such as a MetricSeries */
     struct named_paths *paths[DIFF_SIDES]; /* in which a scenario's "-" means that side */
