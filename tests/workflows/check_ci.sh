@@ -147,10 +147,18 @@ spec: {requests: 50, latency: {p50: 800ms, p99: 2s}, series: [{name: http_reques
 END
 git add deploy tests
 each_example_fails request-duration
-expect 1 "the Action's pattern" coalmine test -- deploy/ "$(sed -n "s/.*&& '\([^']*\)'.*/\1/p" "$here/github-action.yml")"
 cp -R overlays/prod overlays/staging
 PATH="$PWD/bin:$PATH" expect 0 "an overlay without series of its own" make -s -f "$here/example.mk" overlays/staging.checked
 mv tests tests-prod
 PATH="$PWD/bin:$PATH" expect 2 "an overlay with series of its own" make -s -f "$here/example.mk" overlays/prod.checked
+
+# Only a scenario shows that this Canary promotes a version which fails one check.
+which=scenario
+rm -r tests-prod overlays/staging
+tee overlays/prod/app.yaml <"$base" >deploy/app.yaml
+mkdir tests
+printf 'canary: ../deploy\nmetrics: {request-success-rate: [97, 100]}\nexpect: {phase: Failed}\n' >tests/dip.yaml
+git add -A deploy tests
+each_example_fails dip.yaml
 [ $failed = 0 ] && echo "docs/ci: every example does what it says"
 exit $failed

@@ -21,6 +21,7 @@ tar -czf "$work/release/v0/coalmine_0_linux_$(uname -m | sed 's/x86_64/amd64/; s
 (cd "$work/release/v0" && sha256sum -- *.tar.gz >SHA256SUMS)
 
 as_json() { kubectl patch --local -f - --type merge --patch-file "$1" -o json <<<'{"apiVersion": "v1", "kind": "File"}'; }
+default_test=$(as_json "$root/action.yml" | jq -r .inputs.test.default)
 accepted() { [[ ,${labels-}, == *,$label,* ]] && echo true || echo false; }
 
 # Run the steps until one fails. The comments have their own tests.
@@ -34,7 +35,7 @@ github() { # WORKFLOW
 }
 action() { # [VARIABLE=VALUE]...
     env GITHUB_ACTION_PATH="$root" GITHUB_PATH=/dev/null GITHUB_EVENT_NAME=pull_request ACTION_REPOSITORY= ACCEPTED="$(accepted)" \
-        INPUT_ADDRESS="file://$work/release" INPUT_VERSION=0 INPUT_CHECK=deploy/ INPUT_TEST=deploy/ INPUT_FAIL_ON=warning "$@" \
+        INPUT_ADDRESS="file://$work/release" INPUT_VERSION=0 INPUT_CHECK=deploy/ INPUT_TEST="$default_test" INPUT_FAIL_ON=warning "$@" \
         "$root/scripts/package/action"
 }
 gitlab() {
@@ -177,6 +178,41 @@ END
     words='healthy releases are rolled back' each_exits 1 gitlab 'github '{chart,comment,services,workflow}
     exits 1 action INPUT_TEST=$'deploy/\ntests/*series.yaml'
     says 'healthy releases are rolled back'
+}
+
+test_a_broken_scenario_fails_in_spite_of_the_label() {
+    mkdir -p tests prod/shop/cart/tests
+    printf 'canary: "-"\nmetrics: {request-success-rate: [97, 97, 100]}\nexpect: {phase: Failed}\n' |
+        tee tests/dip.yaml >prod/shop/cart/tests/dip.yaml
+    pull_request 's/app:1/app:2/'
+    each_exits 0
+    pull_request 's/threshold: 2/threshold: 3/'
+    labels=$label each_exits 1 action gitlab 'github '{chart,services,workflow}
+}
+
+test_other_tools_may_keep_their_files_in_tests() {
+    mkdir -p tests/e2e
+    touch tests/test_cart.py
+    echo 'expect: {status: 200}' >tests/login.yaml
+    printf 'apiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: cart}\nstatus: {phase: Succeeded}\n' >tests/e2e/assert.yaml
+    pull_request 's/app:1/app:2/'
+    echo 'exclude: [tests/e2e]' >.coalmine.yaml
+    push
+    each_exits 0
+}
+
+test_a_new_exclude_that_hides_a_canary_needs_the_label() {
+    pull_request 's/app:1/app:2/'
+    echo 'exclude: [deploy/cart.yaml]' >.coalmine.yaml
+    cart s/cart/till/ >deploy/till.yaml
+    push
+    words='hides a Canary' each_exits 1 action gitlab 'github '{comment,workflow}
+    exits 1 action INPUT_CHECK='deploy/*.yaml'
+    says 'hides a Canary'
+    labels=$label each_exits 0 action gitlab 'github '{comment,workflow}
+    sed -i s/app:1/app:3/ deploy/till.yaml
+    push
+    each_exits 0 action gitlab 'github '{comment,workflow}
 }
 
 run_cases
