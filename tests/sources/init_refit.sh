@@ -124,6 +124,11 @@ test_old_figures_of_init_leave_its_comments_when_they_become_false() {
     refit 0 worse
     says '# The percentile of'
 }
+test_fewer_steps_are_looser() {
+    first
+    refit 0 worse
+    says 'stepWeights: [10,25,50] → [50] (looser)'
+}
 test_a_comment_that_goes_with_its_field_is_named() {
     first
     sed -i 's/weight-by: pods.*/weight-by: pods # see the runbook/' deploy/canary.yaml

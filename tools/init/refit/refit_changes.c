@@ -101,8 +101,11 @@ static void add_change(struct strbuf *out, const char *owner, const char *key, c
                        const cJSON *after)
 {
     const double rise = cJSON_GetNumberValue(after) - cJSON_GetNumberValue(before);
-    const bool is_looser = (text_is(key, "min") && (!after || rise < 0)) ||
-                           (text_is(key, "max") && (!after || rise > 0));
+    const bool is_looser =
+        (text_is(key, "min") && (!after || rise < 0)) ||
+        (text_is(key, "max") && (!after || rise > 0)) ||
+        (text_is(key, "stepWeights") && after &&
+         cJSON_GetArraySize(after) < cJSON_GetArraySize(before));
 
     strbuf_addf(out, "  %-11s ", !before ? "added" : !after ? "removed" : "changed");
     add_name(out, owner, key);
