@@ -11,21 +11,19 @@ load() { # PORT_AND_PATH
 }
 probe() { deployment "readinessProbe: {httpGet: {path: '$1', port: 8080}}"; }
 
-test_a_command_notes_once_that_its_default_provider_is_not_the_guess() {
+test_every_command_guesses_the_provider_as_check_does() {
     local command
-    provider='ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web}' canary
-    for command in test simulate explain render; do
-        exits 0 "$coalmine" "$command" canary.yaml
-        equals "$(grep -c 'istio is assumed, but its fields suggest nginx' "$err")" 1
+    provider='' service='port: 80, hosts: [a.example.com], gatewayRefs: [{name: g}]' canary
+    exits 0 "$coalmine" render canary.yaml
+    says 'kind: HTTPRoute'
+    does_not_say VirtualService
+    sed 's/^spec:/&\n  provider: gatewayapi:v1/' canary.yaml >stated.yaml
+    for command in test simulate explain prove; do
+        equals "$("$coalmine" "$command" - <canary.yaml 2>&1)" "$("$coalmine" "$command" - <stated.yaml 2>&1 | sed 's/^-:[0-9]*/-/')"
     done
-    echo '{canary: canary.yaml, expect: {phase: Succeeded}}' >scenario.yaml
-    exits 0 "$coalmine" test scenario.yaml
-    says 'suggest nginx'
-    exits 0 "$coalmine" test canary.yaml --provider istio
-    does_not_say 'suggest nginx'
-    echo 'provider: nginx' >.coalmine.yaml
-    exits 0 "$coalmine" test canary.yaml
-    does_not_say 'suggest nginx'
+    echo 'provider: istio' >.coalmine.yaml
+    exits 0 "$coalmine" render canary.yaml
+    says 'kind: VirtualService'
 }
 test_convert_guesses_the_provider_as_check_does() {
     provider='' service='port: 80, hosts: [a.example.com], gatewayRefs: [{name: g}]' canary
