@@ -160,6 +160,7 @@ static const struct question {
      "{\"namespace\":\"shop\",\"name\":\"hidden\",\"yaml\":\"" POLICY "\"}", "releases", 404},
     {"GET", "/api/v1/rollouts/", "shop/hidden", "", "hidden", 404},
     {"GET", "/api/v1/rollouts/", "own/mine", "", "hidden", 200},
+    {"GET", "/api/v1/rollouts/", "shop/hidden/approve", "", "outdated", 404},
     {"POST", "/api/v1/rollouts/", "shop/hidden/open", GATE, "done", 404},
 };
 

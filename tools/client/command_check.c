@@ -8,7 +8,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/base/shell_word.h"
 #include "tools/args/offered_commands.h"
-#include "tools/status/actions.h"
+#include "tools/status/seen.h"
 
 #define IN_SYNC_LAG_MS 1500 /* the operator notices a push within this time */
 #define LOOK_MS 250
@@ -126,6 +126,22 @@ static enum command_outlook check_action(const struct args *args, struct kube_cl
     return COMMAND_POINTLESS;
 }
 
+/* Check whether an approval is done already or comes too late, and say so. */
+static bool approval_is_outdated(const struct args *args, const struct outlook *o,
+                                 const char *revision)
+{
+    /* A pipeline may name the pod template alone, without the configs. */
+    const struct seen seen = {
+        .action = ACTION_APPROVE,
+        .version = revision && release_fits(revision, o->release) ? o->release : revision};
+    const char *outdated = seen_outdated(o, &seen, NULL);
+
+    if (outdated)
+        offered_printf(stderr, args, "coalmine: %s/%s: there is nothing to approve: %s\n",
+                       o->canary.spec.ns, o->canary.spec.name, outdated);
+    return outdated != NULL;
+}
+
 enum command_outlook command_check(const struct args *args, struct kube_client *kube,
                                    const char *ns, const char *name,
                                    const struct command_order *order,
@@ -144,10 +160,12 @@ enum command_outlook command_check(const struct args *args, struct kube_client *
         return COMMAND_FITS;
     if (action == ACTION_PROMOTE || action == ACTION_ABORT)
         *ret_target = target_version_read(kube, canary);
-    /* A command that waits may change the phase. */
-    if (!json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL) &&
-        outlook_read(&o, &options, canary, NULL) == 0 && !o.invalid)
-        result = check_action(args, kube, &o, action, order, ret_target);
+    if (outlook_read(&o, &options, canary, NULL) == 0 && !o.invalid) {
+        if (action == ACTION_APPROVE && approval_is_outdated(args, &o, order->release))
+            result = COMMAND_POINTLESS;
+        else if (*canary_command(canary) == '\0') /* a command that waits may change the phase */
+            result = check_action(args, kube, &o, action, order, ret_target);
+    }
     outlook_release(&o);
     json_free(canary);
     return result;

@@ -53,7 +53,7 @@ struct gate_answer {
     const char *warning; /* why an approval for one release may cover more, or NULL */
     bool is_silent;      /* the load tester has not answered */
 };
-/* Ask the load tester for the state of a gate, and wait for the answer. */
+/* Ask the load tester for the state of a gate, and wait a few seconds for the answer. */
 struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate);
 /* Describe all that opening or closing a gate does. A load tester keeps one gate for a Canary. */
 const char *gate_effect(const struct outlook *o, uint32_t gate, bool open);

@@ -134,8 +134,6 @@ static cJSON *build_steps(const struct outlook *o)
 
 /* ---- actions ---- */
 
-#define GATE_WAIT_MS 3000 /* the view of a release, with its Abort button, waits for its gates */
-
 /*
  * The user who views the actions: a client for asking the load tester, and the user's permissions.
  */
@@ -161,24 +159,24 @@ static void add_action(cJSON *list, const struct outlook *o, enum action a, bool
     if (action_fits(o, a, 0) && !is_superseded)
         build_append(list, build_object("action", build_str(action_name(a)), "gate",
                                         cJSON_CreateNull(), "allowed", build_bool(allowed),
-                                        "effect", build_str(action_effect(o, a, 0)), NULL));
+                                        "effect", build_str(action_effect(o, a, 0)), "step",
+                                        a == ACTION_APPROVE ? build_int(o->status.canary_weight)
+                                                            : NULL,
+                                        NULL));
 }
 
 /*
- * Ask for the state of a gate, and wait at most GATE_WAIT_MS. A load tester that has not answered
- * is not asked about its other gates, so that the waits do not add up.
+ * Ask for the state of a gate. A load tester that has not answered is not asked about its other
+ * gates, so that the waits do not add up.
  */
 static struct gate_answer ask_briefly(const struct outlook *o, struct actor *who, uint32_t gate)
 {
     const char *path = gate_path(o->arena, &o->canary.spec.analysis.hooks[gate], "state");
-    struct kube_client *hurried;
     struct gate_answer got;
 
     if (is_same_text(path, who->silent_path))
         return who->silence;
-    hurried = kube_client_hurried(who->kube, GATE_WAIT_MS);
-    got = gate_ask(o, hurried ? hurried : who->kube, gate);
-    kube_client_free(hurried);
+    got = gate_ask(o, who->kube, gate);
     if (got.is_silent) {
         who->silent_path = path;
         who->silence = got;
@@ -264,11 +262,6 @@ static const char *yaml_of(const struct outlook *o)
     return copy ? copy : "";
 }
 
-const char *detail_version(const struct outlook *o)
-{
-    return o->release;
-}
-
 /*
  * Build the progress of the bake time or of a long step. Returns NULL if the release is in neither.
  */
@@ -349,7 +342,7 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
     struct actor who = {.kube = kube, .rights = rights};
     cJSON *row = build_row(o);
 
-    build_set(row, "version", build_str(detail_version(o)));
+    build_set(row, "version", build_str(o->release));
     add_releases(row, o);
     if (!o->readable || !checks_read_events(&tell)) {
         build_set(row, "checks", build_list(NULL));

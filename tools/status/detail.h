@@ -19,11 +19,5 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube,
                     struct access_memory *rights);
 /* Add the pods, and which version serves, to `detail`. `pods` is from pods_build(), or NULL. */
 void detail_add_pods(cJSON *detail, const struct outlook *o, const cJSON *pods);
-/*
- * Return a text that identifies the release, so that an action meant for an earlier one can be
- * refused. It stays the same from step to step, because a person may need longer than a step to
- * type the reason for an abort.
- */
-const char *detail_version(const struct outlook *o);
 
 #endif

@@ -11,6 +11,7 @@
 #include "adapters/operator/stored.h"
 #include "tools/status/actions.h"
 
+#define GATE_WAIT_MS 3000 /* the view of a release, with its Abort button, waits for its gates */
 #define HOST_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-."
 
 /*
@@ -157,12 +158,13 @@ struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, u
     const struct hook_spec *hook = &o->canary.spec.analysis.hooks[gate];
     const char *path = gate_path(o->arena, hook, "state");
     cJSON *body = gate_body(o), *answer = NULL;
+    struct kube_client *hurried = kube_client_hurried(kube, GATE_WAIT_MS);
     struct gate_answer got = {.state = GATE_UNKNOWN};
     struct kube_error error = {0};
 
     build_set(body, "revision", build_str(o->release));
     build_set(body, "onlyAt", build_str(gate_part(o, gate)));
-    if (path && kube_post_path(kube, path, body, &answer, &error) == 0 &&
+    if (path && kube_post_path(hurried ? hurried : kube, path, body, &answer, &error) == 0 &&
         cJSON_IsBool(json_get(answer, "open"))) {
         got.state = json_bool(answer, "open", false) ? GATE_OPEN : GATE_CLOSED;
         if (got.state == GATE_OPEN && json_str(answer, "onlyFor"))
@@ -184,6 +186,7 @@ struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, u
     }
     json_free(answer);
     json_free(body);
+    kube_client_free(hurried);
     return got;
 }
 

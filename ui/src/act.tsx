@@ -1,7 +1,7 @@
 // What a person may do with a rollout. Each button says its effect before it is pressed, and a reason is asked for and kept.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { address, replaceAddress, useAddress } from "./address";
-import { post, rolloutPath, type Action, type Rollout } from "./api";
+import { get, post, rolloutPath, type Action, type Rollout } from "./api";
 import { idOf, useLive } from "./live";
 import { sentence } from "./parts";
 
@@ -22,6 +22,21 @@ const nameOf = (a: Action) => [verbs[a.action] ?? a.action, a.gate].filter(Boole
 
 /** Except on a phone, a command keeps its place while it does not apply. Promote is far from Approve, in case the page shifts. */
 const places = [["approve"], ["pause", "resume"], ["abort"], ["retry"], ["promote"]];
+
+/** What a person saw when they chose an action. The server refuses the action if that is no longer there. */
+interface Seen {
+  version?: string | null;
+  gate?: string | null;
+  once?: string | null;
+  step?: number | string | null;
+}
+/** Ask the server why the action no longer applies to what was seen. The answer is "" if it still does. */
+async function whyOutdated(rollout: Rollout, action: string, seen: Seen, signal?: AbortSignal): Promise<string> {
+  const query = new URLSearchParams();
+  for (const name of ["version", "gate", "once", "step"] as const) if (seen[name] != null) query.set(name, String(seen[name]));
+  const path = `${rolloutPath(rollout)}/${encodeURIComponent(action)}?${query}`;
+  return (await get<{ outdated: string | null }>(path, signal)).outdated ?? "";
+}
 
 /** The way to other thresholds: it changes nothing, so everybody has it. */
 const WhatIf = ({ rollout }: { rollout: Rollout }) => (
@@ -49,7 +64,9 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   const live = useLive();
   const dialog = useRef<HTMLDialogElement>(null);
   const status = useRef<HTMLParagraphElement>(null);
-  const [chosen, choose] = useState<(Action & { version: string }) | null>(null);
+  const [chosen, choose] = useState<(Action & Pick<Rollout, "version" | "change">) | null>(null);
+  const [forAll, setForAll] = useState(false);
+  const [outdated, setOutdated] = useState("");
   const [message, setMessage] = useState<{ text: string; version: string; confirms: boolean } | null>(null);
   const say = (text: string, confirms = false) => setMessage({ text, version: rollout.version, confirms });
   // What was said about one release is not true of the next.
@@ -67,8 +84,9 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   const possible = rollout.actions.filter((a) => a.allowed);
 
   const ask = (action: Action) => {
-    // The release that was looked at: if it is another by the time of the click, the server refuses.
-    choose({ ...action, version: rollout.version });
+    choose({ ...action, version: rollout.version, change: rollout.change });
+    setForAll(false);
+    setOutdated("");
     refuse("");
     setMessage(null);
   };
@@ -90,17 +108,31 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   }, [message]);
   // The rollout moves on while the reason is written, and so does what would be done.
   const present = chosen && rollout.actions.find((a) => a.action === chosen.action && a.gate === chosen.gate);
+  const isReplaced = chosen?.version !== rollout.version;
+  const seen = chosen && { version: chosen.version, gate: chosen.gate, step: chosen.step, once: forAll ? null : chosen.once };
+  useEffect(() => {
+    if (!chosen || !seen || busy) return;
+    const end = new AbortController();
+    // If this fails, the answer to the action itself says the same.
+    whyOutdated(rollout, chosen.action, seen, end.signal).then(setOutdated, () => {});
+    return () => end.abort();
+  }, [chosen, forAll, rollout, busy]);
+  const problem = outdated || refused;
   // A link in a chat names what to do: it is asked for at once, and done only when somebody has given a reason.
   const { path, query } = useAddress();
   const wanted = query.get("do");
   useEffect(() => {
     if (!wanted) return;
     const action = possible.find((a) => a.action === wanted);
-    const revision = query.get("revision");
+    const name = verbs[wanted] ?? wanted;
     replaceAddress(address(path));
-    if (revision && revision !== rollout.version) say("That link is for another version than the one that is shown here.");
-    else if (action) ask(action);
-    else say(`${verbs[wanted] ?? wanted}: not possible now, or not permitted.`);
+    whyOutdated(rollout, wanted, { version: query.get("revision") || null, step: query.get("step") }).then(
+      (why) => {
+        if (action && !why) ask(action);
+        else say(`${name}: ${why || "not possible now, or not permitted"}.`);
+      },
+      (error: Error) => say(sentence(`${name}: ${error.message}`)),
+    );
   }, [wanted]);
 
   const check = ({ currentTarget: field }: Event & { currentTarget: HTMLTextAreaElement }) => {
@@ -114,11 +146,9 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
     isSending.current = true;
     const fields = new FormData(event.target as HTMLFormElement);
     const reason = (fields.get("reason") as string).trim();
-    const once = fields.get("for") === "once";
     setBusy(true);
     try {
-      const { gate, version, action } = chosen!;
-      const answer = await post<{ said: string }>(`${rolloutPath(rollout)}/${action}`, { reason, version, gate, once });
+      const answer = await post<{ said: string }>(`${rolloutPath(rollout)}/${chosen!.action}`, { reason, ...seen });
       close();
       say(sentence(answer.said), true);
     } catch (error) {
@@ -182,25 +212,32 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
               {chosen.gate ? " of " : chosen.action === "promote" ? ": " : " "}
               <bdi>{idOf(rollout)}</bdi>
             </h2>
-            {rollout.change && (
+            {chosen.change && (
               <p class="change">
-                <bdi>{rollout.change}</bdi>
+                <bdi>{chosen.change}</bdi>
               </p>
             )}
-            <p>
-              {present ? sentence(present.effect) : `${nameOf(chosen)} no longer applies: the release is now ${rollout.phase}.`}
-            </p>
+            {!outdated && !isReplaced && (
+              <p>
+                {present
+                  ? sentence(present.effect)
+                  : chosen.action === "open"
+                    ? sentence(chosen.effect)
+                    : `${nameOf(chosen)} no longer applies: the release is now ${rollout.phase}.`}
+              </p>
+            )}
             {chosen.action === "open" && (
               <fieldset>
                 <legend class="unseen">For how long</legend>
                 {chosen.once && (
                   <label>
-                    <input type="radio" name="for" value="once" defaultChecked /> For{" "}
+                    <input type="radio" name="for" checked={!forAll} onChange={() => setForAll(false)} /> For{" "}
                     {chosen.once === "next" ? "the next" : "this"} release
                   </label>
                 )}
                 <label>
-                  <input type="radio" name="for" value="all" required /> From now on, for every release
+                  <input type="radio" name="for" required checked={forAll} onChange={() => setForAll(true)} /> From now on, for
+                  every release
                 </label>
                 {!chosen.once && <small>To approve only one release, wait until it has started.</small>}
               </fieldset>
@@ -220,9 +257,10 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
                 }}
               />
             </label>
-            {refused && (
+            {problem && (
               <p class="problem" role="alert">
-                {sentence(refused)}
+                {sentence(problem)}
+                {isReplaced && " If you mean the new release, cancel this dialog, and open it again."}
               </p>
             )}
             <p class="buttons">

@@ -192,6 +192,8 @@ export interface Action {
   state?: string | null;
   /** The release that passes if the gate is opened once; null = it opens only for all. */
   once?: "this" | "next" | null;
+  /** Of `approve`: names the manual step that waits. */
+  step?: number;
   /** Why an approval for one release may cover more. */
   warning?: string | null;
 }

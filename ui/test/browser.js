@@ -34,6 +34,10 @@ export const closeTabs = (browser) => Promise.all(browser.contexts().map((contex
 export const redrawn = (page) =>
   page.evaluate(() => new Promise((resolve) => setTimeout(() => requestAnimationFrame(() => setTimeout(resolve)), 1100)));
 
+/** Save the page as NAME.png, if the variable PICTURES names a folder. */
+export const picture = (page, name) =>
+  process.env.PICTURES && page.screenshot({ path: join(process.env.PICTURES, `${name}.png`), fullPage: true });
+
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 /** What would keep somebody from using the page: no names, no contrast, no order, or a page wider than its screen. */
 export async function barriers(page) {
