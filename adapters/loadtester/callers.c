@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/credential.h"
 #include "adapters/base/pattern.h"
 #include "adapters/base/words.h"
 #include "adapters/hook/signature.h"
@@ -87,7 +88,8 @@ int loadtester_read_key(struct arena *arena, const char *path, struct loadtester
 
     if (rc != 0)
         return rc;
-    text = arena_strndup(arena, text, len);
+    /* The operator reads the same key from the Secret, so both must drop its line break. */
+    text = credential_text(arena, arena_strndup(arena, text, len));
     claims = text ? read_claims(arena, text) : NULL;
     ns = answer_json_text(answer_json_get(claims, CLAIM "namespace"));
     name = answer_json_text(answer_json_get(claims, CLAIM "secret.name"));

@@ -25,7 +25,7 @@ start short 200ms
 short=$!
 start narrow 1m --tasks 7 -zap-encoding=json -zap-replace-globals
 narrow=$!
-LOADTESTER_TOKEN=s3cret-Token start secret 1m
+LOADTESTER_TOKEN=$'s3cret-Token\n' start secret 1m # as a Secret made with echo gives it
 secret=$!
 port=$(listening long) || exit 1
 failed=0
@@ -185,6 +185,8 @@ got=$(curl -s --noproxy '*' "http://hook:s3cret-Token@127.0.0.1:$port/" \
 grep -q s3cret <<<"$got" && { echo 'commands are told the token'; failed=1; }
 grep -q 'no --token' "$dir/secret.log" && { echo 'the log misses a token that is there'; failed=1; }
 grep -q 'no --token' "$dir/long.log" || { echo 'the log does not say that there is no token'; failed=1; }
+got=$(LOADTESTER_TOKEN=$'\n' timeout 60 "${BUILD:-build}"/coalmine loadtester --port 0 --address 127.0.0.1 2>&1)
+[[ $? = 2 && $got = *'only a line break'* ]] || { echo "a token that is only a line break: $got"; failed=1; }
 
 # an orderly stop ends what runs, wherever it went
 port=$(listening long)

@@ -18,7 +18,7 @@ LOGIN=$(printf %s "123456:$password" | base64) perl -MIO::Socket::INET -e '
     while (my $client = $server->accept) {
         my $head = do { local $/ = "\r\n\r\n"; <$client> };
         read $client, my $form, $head =~ /^Content-Length: (\d+)/mi ? $1 : 0;
-        my $status = $head =~ m{ /api/prom/api/v1/} && $head =~ /^Authorization: Basic \Q$ENV{LOGIN}\E\r/m ? 200 : 401;
+        my $status = $head =~ m{ (http://[^/]+)?/api/prom/api/v1/} && $head =~ /^Authorization: Basic \Q$ENV{LOGIN}\E\r/m ? 200 : 401;
         my $value = "$head$form" =~ /resets|%3D%22unknown/ ? 0 : 100; # init warns of resets and of unknown callers
         my $data = $head =~ /query_range/ ? qq("resultType":"matrix","result":[{"metric":{},"values":[[1,"$value"]]}])
             : q("resultType":"vector","result":[{"metric":{},"value":[1,"1"]}]);
@@ -58,8 +58,16 @@ follow_init() { # OPTION...
 test_the_values_of_the_manual_log_in() {
     sed -n '/^metricsServer: .*grafana.net/,/^envSecret:/p' "$root/docs/reference/queries.md" | sed "s,https:,http:,; s,@[^/]*,@$host," >values.yaml
     values_log_in grafana-cloud
+    start_operator "$escaped"$'\n' # as a Secret made with echo gives it
+    says 'Connected to metrics server'
     start_operator wrong
     says unreachable
+}
+test_a_header_and_a_proxy_may_end_in_a_line_break() {
+    HTTP_PROXY=http://$host$'\n' exits 0 "$coalmine" operator --kubeconfig "$work/config" --address 127.0.0.1 --port 0 --dry-run --once \
+        --log-level info --metrics-server http://prometheus.test/api/prom \
+        --metrics-header "Authorization:Basic $(printf %s "123456:$password" | base64)"$'\n'
+    says 'Connected to metrics server'
 }
 test_the_values_of_init_log_in() {
     follow_init

@@ -305,6 +305,14 @@ START_TEST(a_new_key_counts_at_once)
 }
 END_TEST
 
+START_TEST(a_line_break_after_the_key_does_not_count)
+{
+    write_key(KEY "\n");
+    start_with_key();
+    ck_assert_int_eq(send_signed("POST", "/", TASK("shop"), sign_task(KEY)), 200);
+}
+END_TEST
+
 static void skip_pause(void *self, int64_t ms)
 {
     (void)self;
@@ -382,6 +390,7 @@ static const struct test tests[] = {
     TEST_EACH(without_the_key_the_call_is_denied, secrets),
     TEST_EACH(a_server_cannot_name_another_path_of_the_api, bad_names),
     TEST(a_new_key_counts_at_once),
+    TEST(a_line_break_after_the_key_does_not_count),
     TEST(retries_outlast_a_key_that_cannot_be_read),
     TEST(behind_a_redirect_the_denial_asks_for_the_final_url),
     TEST(a_token_takes_the_place_of_the_key),

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/base/credential.h"
+
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
 
 static bool read_header(struct arena *arena, const char *text, struct http_header *ret_header)
@@ -11,7 +13,7 @@ static bool read_header(struct arena *arena, const char *text, struct http_heade
 
     if (len == 0 || (text[len] != ':' && text[len] != '='))
         return false;
-    value = text + len + 1 + strspn(text + len + 1, " \t");
+    value = credential_text(arena, text + len + 1 + strspn(text + len + 1, " \t"));
     *ret_header = (struct http_header){arena_strndup(arena, text, len), value};
     return ret_header->name && *value && !strpbrk(value, "\r\n");
 }

@@ -6,17 +6,23 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "adapters/base/credential.h"
 #include "adapters/http/authorities.h"
 
 #define DESCRIPTORS_MAX 65536u
 
 extern char **environ;
 
+/* Read a proxy's variable, or else the one with the same name in small letters. */
 static const char *either(const char *name, const char *small)
 {
+    static struct arena *kept; /* a value lasts as long as the environment */
     const char *value = getenv(name);
 
-    return value && *value ? value : getenv(small);
+    value = value && *value ? value : getenv(small);
+    if (value && kept == nullptr)
+        kept = arena_new_small(0);
+    return kept ? credential_address(kept, value) : value;
 }
 
 /* Read once, as Go programs do. */

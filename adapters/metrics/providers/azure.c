@@ -55,8 +55,7 @@ const char *azure_check_secret(const struct metric_provider *p, struct arena *ar
         return provider_text(arena, "%s credentials does not contain a %s", p->type,
                              client ? "tenantId" : "clientId");
     if (!is_tenant(tenant))
-        return "the tenantId of the Secret may hold only letters, digits, dots and dashes; look "
-               "for a line break at its end";
+        return "the tenantId of the Secret may hold only letters, digits, dots and dashes";
     return NULL;
 }
 
