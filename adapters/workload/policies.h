@@ -14,12 +14,14 @@
 #include "adapters/workload/policy_selectors.h"
 
 #define POLICY_REASON "PolicyMissesPrimary"
+#define SCALER_REASON "AutoscalerMissesPrimary"
 
 /* The pods of one Canary. */
 struct policy_pods {
     const char *ns, *key, *value; /* the primary's pods have key=value-primary */
     const cJSON *labels[2];       /* of the target's pods, and of the primary's; one may be NULL */
     const cJSON *selector;        /* the labels by which the primary selects its pods */
+    const cJSON *target_selector; /* likewise for the target */
 };
 
 /* Where the rule reads. */
@@ -31,8 +33,12 @@ struct policy_world {
      */
     void (*find)(void *self, const struct resource *r, const char *ns, const char *label,
                  const char *value, cJSON *found);
-    /* May some primary in `ns` ("" = any) have label=value-primary? */
-    bool (*has_primary)(void *self, const char *ns, const char *label, const char *value);
+    /*
+     * May some primary in `ns` ("" = any) have label=value-primary? Append those that are known to
+     * `found`, each as {namespace, target, primary}. One of the two workloads may be missing.
+     */
+    bool (*has_primary)(void *self, const char *ns, const char *label, const char *value,
+                        cJSON *found);
     /* The labels of the Canary's namespace, borrowed; NULL if unknown. The function may be NULL. */
     const cJSON *(*namespace_labels)(void *self);
 };
@@ -47,6 +53,10 @@ struct policy_request {
     bool is_new;
     unsigned
         waiting_kinds;  /* a bit for each of policy_kinds whose access policies get no first copy */
+    /* Likewise for the policies that an installed primary gets only after their next edit. */
+    unsigned held_kinds;
+    /* The primary's pods have the labels of the last plan, so no promotion has left a policy. */
+    bool primary_is_unchanged;
     const char *target; /* its name */
     const char *service;         /* that the routes bypass, for its DestinationRule; or NULL */
     const cJSON *traffic_policy; /* the Canary's own, which replaces that rule's; or NULL */
@@ -62,6 +72,8 @@ struct policy_request {
  */
 void policy_request_init(struct policy_request *q, const struct canary *canary, const cJSON *target,
                          const cJSON *primary);
+/* Read the labels and selectors of two workloads, one of which may be NULL. */
+struct policy_pods policy_pods_of(const char *ns, const cJSON *target, const cJSON *primary);
 /* Set that label, and the selector, from a primary. Returns false if it has no such label. */
 bool policy_pods_of_primary(struct policy_pods *pods, struct arena *arena, const cJSON *target,
                             const cJSON *primary);
@@ -76,6 +88,7 @@ struct policy_plan {
     struct losses losses;
     cJSON *missed;            /* the same, each as {kind, namespace, name, what, edit} */
     cJSON *waiting;           /* KIND/HASH of each access policy that waits for its first copy */
+    cJSON *held;              /* likewise for held_kinds */
     cJSON *behind;            /* the copies of other Canaries whose peers still lack this primary */
     bool depends_on_replicas; /* a budget gets its copy when the primary has more pods */
 };
@@ -92,11 +105,11 @@ bool canary_may_adopt_scaler(const cJSON *canary);
 /* Does the HPA scale this Deployment? */
 bool hpa_scales(const cJSON *hpa, const char *deployment);
 /*
- * Choose the HPA that a new Canary without autoscalerRef adopts. `hpas` holds those of the target
- * and of its primary. Returns its name, or NULL. If the primary then lacks an autoscaler, adds the
- * reason to `losses`.
+ * Choose the HPA that a Canary without autoscalerRef adopts. `hpas` holds those of the target and
+ * of its primary, which has `primary_pods` pods (0 if it is new). Returns its name, or NULL. If the
+ * primary then lacks an autoscaler, adds the reason to `losses`.
  */
-const char *unnamed_scaler_choose(const cJSON *hpas, const char *target, bool may_adopt,
+const char *unnamed_scaler_choose(const cJSON *hpas, const char *target, int64_t primary_pods,
                                   struct losses *losses);
 /* Copy a Canary, and give it this HPA as its autoscalerRef. */
 cJSON *canary_with_scaler(const cJSON *canary, const char *hpa);

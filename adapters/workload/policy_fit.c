@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 
 /* Does the selector match with the labels of the new version, or with those of the promoted one? */
 static bool selects(const cJSON *selector, const struct policy_pods *pods, const char *value)
@@ -16,14 +17,15 @@ static bool selects(const cJSON *selector, const struct policy_pods *pods, const
     return false;
 }
 
-static bool names_value(const cJSON *selector, const char *key, const char *value)
+static bool names_value(const cJSON *selector, const char *key, const char *value, bool negated)
 {
     cJSON *values = policy_selector_values(selector);
     const cJSON *v = values->child;
     bool names;
 
-    while (v &&
-           (strcmp(json_text(v, "key"), key) != 0 || strcmp(json_text(v, "value"), value) != 0))
+    while (v && (strcmp(json_text(v, "key"), key) != 0 ||
+                 strcmp(json_text(v, "value"), value) != 0 ||
+                 json_bool(v, "negated", false) != negated))
         v = v->next;
     names = v != NULL;
     json_free(values);
@@ -45,7 +47,9 @@ enum place_fit place_fit_of(const struct policy_place *at, const struct policy_p
     const bool has_target = selects(at->selector, pods, pods->value);
     const bool has_primary = selects(at->selector, pods, primary_value);
     const bool is_near = (has_target || has_primary) && may_mean_namespace(at, pods->ns);
-    const bool names_primary = is_near && names_value(at->selector, pods->key, primary_value);
+    /* A selector that misses the primary has thought of it only if a NotIn says so. */
+    const bool names_primary =
+        is_near && names_value(at->selector, pods->key, primary_value, !has_primary);
 
     free(primary_value);
     if (!is_near)
@@ -60,6 +64,31 @@ enum place_fit place_fit_of(const struct policy_place *at, const struct policy_p
 bool fit_selects_primary(enum place_fit fit)
 {
     return fit != FIT_NEITHER && fit != FIT_MISSES_PRIMARY && fit != FIT_SPARES_PRIMARY;
+}
+
+bool place_mentions_primary(const struct policy_place *at, const struct policy_pods *pods)
+{
+    char *primary_value = build_join(pods->value, PRIMARY_SUFFIX);
+    const bool mentions = names_value(at->selector, pods->key, primary_value, false);
+
+    free(primary_value);
+    return mentions;
+}
+
+/* Leave out the new version's labels, unless there is no primary yet. */
+static struct policy_pods promoted_pods(const struct policy_pods *pods)
+{
+    struct policy_pods promoted = *pods;
+
+    if (pods->labels[1] != nullptr)
+        promoted.labels[0] = nullptr;
+    return promoted;
+}
+
+struct policy_pods policy_pods_for(const cJSON *source, const struct policy_pods *pods)
+{
+    return json_int(json_get(source, "metadata"), "generation", 0) == 1 ? promoted_pods(pods)
+                                                                        : *pods;
 }
 
 /* Does the selector have a term about another label than the namespace's name? */
@@ -117,6 +146,8 @@ static void add_fit(void *ctx, const struct policy_place *at)
     struct fitting *f = ctx;
     const unsigned bit = FIT_BIT(place_fit_of(at, f->pods));
 
+    if (at->rule == NULL && bit == FIT_BIT(FIT_MISSES_PRIMARY))
+        f->fit.mentions_primary |= place_mentions_primary(at, f->pods);
     if (at->rule == NULL)
         f->fit.subject |= bit;
     else if (at->direction == POLICY_INGRESS)
@@ -132,6 +163,66 @@ struct policy_fit policy_fit_of(const struct policy_kind *kind, const cJSON *pol
 
     policy_walk(kind, policy, add_fit, &f);
     return f.fit;
+}
+
+/* ---- later versions ---- */
+
+struct looking_ahead {
+    const struct policy_pods *pods;
+    bool as_peer, may_be_undeployed;
+    bool selects;
+};
+
+/* Does the label tell a version, as app.kubernetes.io/version and helm.sh/chart do? */
+static bool tells_version(const char *key)
+{
+    const char *slash = strrchr(key, '/');
+
+    return is_one_of(slash ? slash + 1 : key, (const char *const[]){"version", "chart", nullptr});
+}
+
+/* Copy the primary's labels, with the versions that the selector asks for. */
+static cJSON *labels_of_later_version(const cJSON *selector, const struct policy_pods *pods)
+{
+    cJSON *labels = build_own(build_copy(pods->labels[1]));
+    cJSON *values = policy_selector_values(selector);
+
+    for (const cJSON *v = values->child; v != nullptr; v = v->next) {
+        const char *key = json_text(v, "key");
+
+        /* No release changes a label of the target's selector. */
+        if (tells_version(key) && !json_bool(v, "negated", false) && json_get(labels, key) &&
+            json_get(pods->target_selector, key) == nullptr)
+            build_set(labels, key, build_copy(json_get(v, "value")));
+    }
+    json_free(values);
+    return labels;
+}
+
+static void look_ahead(void *ctx, const struct policy_place *at)
+{
+    struct looking_ahead *l = ctx;
+    const struct policy_pods promoted = promoted_pods(l->pods);
+    struct policy_pods later = *l->pods;
+    cJSON *undeployed;
+
+    if ((at->rule != nullptr) != l->as_peer || place_fit_of(at, &promoted) != FIT_NEITHER)
+        return;
+    undeployed = l->may_be_undeployed ? labels_of_later_version(at->selector, l->pods) : nullptr;
+    later.labels[1] = undeployed;
+    l->selects |= place_fit_of(at, &later) == FIT_MISSES_PRIMARY;
+    json_free(undeployed);
+}
+
+bool policy_selects_later_version(const struct policy_kind *kind, const cJSON *policy,
+                                  const struct policy_pods *pods, bool as_peer,
+                                  bool may_be_undeployed)
+{
+    struct looking_ahead l = {pods, as_peer, may_be_undeployed, false};
+
+    if (pods->labels[1] != nullptr)
+        policy_walk(kind, policy, look_ahead, &l);
+    return l.selects;
 }
 
 /* ---- does another rule do the same for the primary? ---- */
@@ -184,13 +275,14 @@ static bool includes_namespace(const struct policy_place *at, const struct cover
 static void compare_peer(void *ctx, const struct policy_place *at)
 {
     struct covering *c = ctx;
+    const struct policy_pods promoted = promoted_pods(&c->q->pods);
     const char *subject = at->kind->subject;
     enum place_fit fit;
 
     if (c->covers || at->rule == NULL || strcmp(at->rules, c->missed->rules) != 0 ||
         !includes_subject(json_get(at->spec, subject), json_get(c->missed->spec, subject)))
         return;
-    fit = place_fit_of(at, &c->q->pods);
+    fit = place_fit_of(at, &promoted); /* a rule for the new version alone admits no primary */
     c->covers = fit_selects_primary(fit) &&
                 (fit == FIT_NAMES_PRIMARY || includes_ports(at->rule, c->missed->rule)) &&
                 includes_namespace(at, c);

@@ -21,6 +21,14 @@ enum place_fit {
 };
 enum place_fit place_fit_of(const struct policy_place *at, const struct policy_pods *pods);
 bool fit_selects_primary(enum place_fit fit);
+/* Does the selector ask for the primary's value? Another term may still rule the primary out. */
+bool place_mentions_primary(const struct policy_place *at, const struct policy_pods *pods);
+/*
+ * Choose the versions by which `source` is judged. An edited policy may have followed a label to
+ * the new version, and must stay on the primary. One that was never edited may be meant for the new
+ * version alone, so only the primary's labels count.
+ */
+struct policy_pods policy_pods_for(const cJSON *source, const struct policy_pods *pods);
 
 enum namespace_fit {
     NAMESPACE_OTHER,
@@ -35,12 +43,21 @@ enum namespace_fit place_namespace_fit(const struct policy_place *at,
 struct policy_fit {
     unsigned subject;
     unsigned ingress, egress; /* of its peers */
+    bool mentions_primary;    /* in a subject that misses it all the same */
 };
 #define FIT_BIT(fit) (1U << (fit))
 #define FITS_THAT_NAME_PRIMARY                                                                     \
     (FIT_BIT(FIT_NAMES_BOTH) | FIT_BIT(FIT_NAMES_PRIMARY) | FIT_BIT(FIT_SPARES_PRIMARY))
 struct policy_fit policy_fit_of(const struct policy_kind *kind, const cJSON *policy,
                                 const struct policy_pods *pods);
+/*
+ * Does a subject of the policy, or else one of its peers, select a later version of the target than
+ * the primary's? Deploy tools apply policies before workloads, so if `may_be_undeployed`, that may
+ * be any version.
+ */
+bool policy_selects_later_version(const struct policy_kind *kind, const cJSON *policy,
+                                  const struct policy_pods *pods, bool as_peer,
+                                  bool may_be_undeployed);
 /*
  * Does `other` do for the primary what the peer `missed` does for the target? A rule that names the
  * primary counts whatever its ports are, because the user has chosen them.
@@ -54,8 +71,8 @@ bool policy_covers_peer(const cJSON *other, const struct policy_place *missed,
 cJSON *policy_copy_begin(const struct policy_kind *kind, const cJSON *source,
                          const struct policy_request *q);
 /*
- * Build the policy's copy for the primary. A peer that has a primary gets a second entry for it,
- * because its requests come from there.
+ * Build the policy's copy, which selects all of the primary's pods. A peer that has a primary gets
+ * further entries for it, because its requests come from there.
  */
 cJSON *policy_copy_for_primary(const struct policy_kind *kind, const cJSON *source,
                                const struct policy_request *q);

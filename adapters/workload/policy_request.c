@@ -20,6 +20,14 @@ bool policy_provider_needs_rules(const char *provider)
     return strcmp(provider, "istio") == 0 || starts_with(provider, "gatewayapi");
 }
 
+struct policy_pods policy_pods_of(const char *ns, const cJSON *target, const cJSON *primary)
+{
+    return (struct policy_pods){.ns = ns,
+                                .labels = {pod_labels(target), pod_labels(primary)},
+                                .selector = selector_of(primary),
+                                .target_selector = selector_of(target)};
+}
+
 void policy_request_init(struct policy_request *q, const struct canary *canary, const cJSON *target,
                          const cJSON *primary)
 {
@@ -27,7 +35,7 @@ void policy_request_init(struct policy_request *q, const struct canary *canary, 
     const bool is_istio = strcmp(spec->provider, "istio") == 0;
 
     *q = (struct policy_request){
-        .pods = {.ns = spec->ns, .labels = {pod_labels(target), pod_labels(primary)}},
+        .pods = policy_pods_of(spec->ns, target, primary),
         .is_new = primary == NULL,
         .target = spec->target_name,
         .service = policy_provider_needs_rules(spec->provider) ? canary->objects.apex : NULL,

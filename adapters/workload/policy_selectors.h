@@ -42,6 +42,8 @@ const struct policy_kind *policy_kind_of(const struct resource *r);
 const struct policy_kind *policy_kind_named(const char *api_version, const char *kind);
 
 const char *policy_namespace(const cJSON *policy);
+/* Is this DestinationRule in Istio's root namespace, and exported to all others? */
+bool policy_is_mesh_wide(const cJSON *rule);
 /* Has a deploy tool applied the object? A copy then becomes the user's, who has chosen its name. */
 bool policy_is_deployed(const cJSON *policy);
 /* Return the target for which the operator has made this copy, or NULL if it is the user's. */
@@ -83,14 +85,17 @@ bool policy_selector_matches(const cJSON *selector, const cJSON *labels, const c
                              const char *value);
 /* Let the selector ask for `value` alone, wherever it asks for values of the label `key`. */
 void policy_selector_set(cJSON *selector, const char *key, const char *value);
-/* The selector's map of required labels, which is created if it is missing. */
-cJSON *policy_selector_labels(const struct policy_kind *kind, cJSON *selector);
+/* Let the selector ask for `labels` instead of its own. Only Cilium's own terms stay. */
+void policy_selector_replace(const struct policy_kind *kind, cJSON *selector, const cJSON *labels);
+/* Does the selector have a term about another label of pods than `key`? */
+bool policy_selector_has_others(const cJSON *selector, const char *key);
 
 /* ---- keys, by which an index finds the policies that may concern a Canary ---- */
 
 #define POLICY_KEY_ALL "*"       /* as a label: every policy of the user's in that namespace */
 #define POLICY_KEY_HOST "*host"  /* as a label: a DestinationRule for the Service `value` */
 #define POLICY_KEY_SCALES "*hpa" /* as a label: an autoscaler of the Deployment `value` */
+#define POLICY_KEY_PODS "*pods"  /* as a label: the workload `value`, and its primary */
 
 /*
  * Build the key of a label in the namespace `ns`, or in any namespace if that is "". A value has
@@ -100,10 +105,11 @@ char *policy_key(const char *ns, const char *label, const char *value);
 typedef void policy_on_key(void *ctx, const char *ns, const char *label, const char *value);
 /*
  * Call `on_key` for each label value that a policy names. A copy also has the label
- * POLICY_COPY_ANNOTATION. `object` may be an HPA too, or a workload, which has keys if it is a
- * primary.
+ * POLICY_COPY_ANNOTATION. `object` may be an HPA too, a target or a primary.
  */
 void policy_keys(const struct resource *r, const cJSON *object, policy_on_key *on_key, void *ctx);
+/* Hash the labels of pods, in any order. Never returns 0. */
+uint32_t policy_labels_hash(const cJSON *labels);
 /* The length of `value` without a final "-primary". */
 size_t policy_plain_length(const char *value);
 

@@ -41,9 +41,11 @@ static void find(void *self, const struct resource *r, const char *ns, const cha
     add_all(self, r, strcmp(label, POLICY_KEY_ALL) == 0 ? ns : NULL, found);
 }
 
-static bool has_primary(void *self, const char *ns, const char *label, const char *value)
+static bool has_primary(void *self, const char *ns, const char *label, const char *value,
+                        cJSON *found)
 {
     const struct files *f = self;
+    bool has = false;
     struct object_walk walk = objects_walk(
         f->given->all, (struct object_query){"Canary", NULL, ns, FLAGGER_GROUP, f->given->canary});
 
@@ -57,11 +59,14 @@ static bool has_primary(void *self, const char *ns, const char *label, const cha
         const struct node *labels =
             target ? node_at(target->spec, "selector", "matchLabels", NULL) : NULL;
 
-        if (is_same_text(version_label_of(labels), label) &&
-            is_same_text(node_scalar(node_get(labels, label)), value))
-            return true;
+        if (!is_same_text(version_label_of(labels), label) ||
+            !is_same_text(node_scalar(node_get(labels, label)), value))
+            continue;
+        has = true;
+        build_append(found, build_object("namespace", build_str(o->ns && *o->ns ? o->ns : f->ns),
+                                         "target", or_abort(node_to_json(target->root)), NULL));
     }
-    return false;
+    return has;
 }
 
 static const cJSON *namespace_labels(void *self)
@@ -83,7 +88,7 @@ static cJSON *adopt_scaler(const cJSON *object, const struct given_objects *obje
 
     if (canary_may_adopt_scaler(object))
         add_all(&files, &RESOURCE_HPA, files.ns, hpas);
-    name = unnamed_scaler_choose(hpas, target, true, losses);
+    name = unnamed_scaler_choose(hpas, target, 0, losses);
     if (name != NULL)
         canary = canary_with_scaler(object, name);
     json_free(hpas);

@@ -7,8 +7,6 @@
 #include "adapters/manifest/in_place.h"
 #include "adapters/workload/policies.h"
 
-#define SCALER_REASON "AutoscalerMissesPrimary"
-
 bool canary_may_adopt_scaler(const cJSON *canary)
 {
     const cJSON *spec = json_get(canary, "spec");
@@ -55,7 +53,19 @@ static void add_loss(struct losses *losses, const cJSON *hpa, const char *target
                r->kind, name, target, is_keda ? "" : caution, r->group, r->version, r->kind, name);
 }
 
-const char *unnamed_scaler_choose(const cJSON *hpas, const char *target, bool may_adopt,
+/* Would a first copy of the HPA take pods from the primary, however busy they are? */
+static bool would_shrink(const cJSON *hpas, const cJSON *source, int64_t primary_pods)
+{
+    char *copy = build_join(object_name(source), PRIMARY_SUFFIX);
+    bool has_copy = false;
+
+    for (const cJSON *hpa = hpas->child; hpa != nullptr; hpa = hpa->next)
+        has_copy |= strcmp(object_name(hpa), copy) == 0;
+    free(copy);
+    return !has_copy && json_int(json_get(source, "spec"), "maxReplicas", INT64_MAX) < primary_pods;
+}
+
+const char *unnamed_scaler_choose(const cJSON *hpas, const char *target, int64_t primary_pods,
                                   struct losses *losses)
 {
     char *primary = build_join(target, PRIMARY_SUFFIX);
@@ -78,8 +88,13 @@ const char *unnamed_scaler_choose(const cJSON *hpas, const char *target, bool ma
         add_loss(losses, first, target, "keep one of its autoscalers, and ");
     else if (!measures_own_pods(first))
         add_loss(losses, first, target, "check that its metrics also fit the primary, and ");
-    else if (controller_of(first) != NULL || !may_adopt)
+    else if (controller_of(first) != NULL)
         add_loss(losses, first, target, "");
+    else if (would_shrink(hpas, first, primary_pods))
+        losses_add(losses, LOSS_ALERTS, SCALER_REASON,
+                   "%s %s scales %s but not its primary, which has more pods than its maxReplicas: "
+                   "raise that, or give the primary an autoscaler of its own",
+                   RESOURCE_HPA.kind, object_name(first), target);
     else
         return object_name(first);
     return NULL;

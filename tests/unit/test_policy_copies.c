@@ -6,6 +6,7 @@
 #include "tests/support/suite.h"
 
 #define POLICIES "/apis/networking.k8s.io/v1/namespaces/test/networkpolicies/"
+#define COPY "podinfo-podinfo-primary" /* of the policy podinfo */
 #define APP(value) "{matchLabels: {app: " value "}}"
 #define BOTH "{matchExpressions: [{key: app, operator: In, values: [podinfo, podinfo-primary]}]}"
 #define FROM(value) "ingress: [{from: [{podSelector: " APP(value) "}]}]"
@@ -208,12 +209,13 @@ static const struct copy {
     const struct resource *kind;
     const char *spec, *name, *copied;
 } copies[] = {
-    {&RESOURCE_DISRUPTION_BUDGET, "minAvailable: 4, selector: " APP("podinfo"), "podinfo-primary",
+    {&RESOURCE_DISRUPTION_BUDGET, "minAvailable: 4, selector: " APP("podinfo"),
+     "mine-podinfo-primary",
      "{\"minAvailable\":4,\"selector\":{\"matchLabels\":{\"app\":\"podinfo-primary\"}}}"},
     {&RESOURCE_ISTIO_AUTHORIZATION, "action: DENY, rules: [{}], selector: " APP("podinfo"),
      "mine-podinfo-primary",
      "{\"action\":\"DENY\",\"rules\":[{}],\"selector\":{\"matchLabels\":{\"app\":\"podinfo-primary\"}}}"},
-    {&RESOURCE_ISTIO_SIDECAR, "workloadSelector: {labels: {app: podinfo}}", "podinfo-primary",
+    {&RESOURCE_ISTIO_SIDECAR, "workloadSelector: {labels: {app: podinfo}}", "mine-podinfo-primary",
      "{\"workloadSelector\":{\"labels\":{\"app\":\"podinfo-primary\"}}}"},
     {&RESOURCE_POD_MONITOR, "namespaceSelector: {any: true}, selector: " APP("podinfo"),
      "mine-podinfo-primary", "{\"selector\":{\"matchLabels\":{\"app\":\"podinfo-primary\"}}}"},
@@ -255,13 +257,13 @@ START_TEST(only_a_monitor_keeps_its_labels_and_only_a_new_primary_gets_one)
     network("podinfo, labels: {release: stack}", "podSelector: " APP("podinfo"));
     if (_i == 0) {
         install_as_flagger("kubernetes");
-        ck_assert_ptr_null(get(&RESOURCE_POD_MONITOR, "podinfo-primary"));
+        ck_assert_ptr_null(get(&RESOURCE_POD_MONITOR, COPY));
         ck_assert(reports("PodMonitor podinfo.test selects app=podinfo but not podinfo-primary"));
         return;
     }
     install("kubernetes");
-    ck_assert(strstr(shown(get(&RESOURCE_POD_MONITOR, "podinfo-primary")), "\"release\""));
-    ck_assert(!strstr(shown(get(&RESOURCE_NETWORK_POLICY, "podinfo-primary")), "\"release\""));
+    ck_assert(strstr(shown(get(&RESOURCE_POD_MONITOR, COPY)), "\"release\""));
+    ck_assert(!strstr(shown(get(&RESOURCE_NETWORK_POLICY, COPY)), "\"release\""));
 }
 END_TEST
 
@@ -293,7 +295,7 @@ static void admit_another_caller(struct opworld *world)
     network("podinfo", "podSelector: " APP("podinfo") ", " FROM("another"));
     cond_notify(world->tasks, &world->moved);
     task_sleep(world->tasks, 1000);
-    ck_assert(strstr(spec_of(&RESOURCE_NETWORK_POLICY, "podinfo-primary"), "another"));
+    ck_assert(strstr(spec_of(&RESOURCE_NETWORK_POLICY, COPY), "another"));
 }
 
 START_TEST(a_copy_follows_an_edit_in_every_state)
@@ -311,7 +313,7 @@ START_TEST(a_copy_follows_an_edit_in_every_state)
     w.later = admit_another_caller;
     w.later_ms = MINUTE + 3000;
     opworld_run_for(&w, 2 * MINUTE);
-    ck_assert(!strstr(spec_of(&RESOURCE_NETWORK_POLICY, "podinfo-primary"), "front"));
+    ck_assert(!strstr(spec_of(&RESOURCE_NETWORK_POLICY, COPY), "front"));
 }
 END_TEST
 
@@ -327,7 +329,7 @@ START_TEST(a_kind_that_is_installed_later_is_copied_within_an_hour)
     w.later = install_istio;
     w.later_ms = 2 * MINUTE;
     opworld_run_for(&w, 62 * MINUTE);
-    ck_assert_ptr_nonnull(get(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo-primary"));
+    ck_assert_ptr_nonnull(get(&RESOURCE_ISTIO_AUTHORIZATION, COPY));
 }
 END_TEST
 
@@ -339,7 +341,7 @@ START_TEST(a_team_that_names_the_primary_gets_no_copy)
     object(&RESOURCE_DISRUPTION_BUDGET, "team", "selector: {matchLabels: {team: shop}}");
     install("kubernetes");
     ck_assert_ptr_null(get(&RESOURCE_NETWORK_POLICY, "testers-podinfo-primary"));
-    ck_assert_ptr_null(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary"));
+    ck_assert_ptr_null(get(&RESOURCE_DISRUPTION_BUDGET, COPY));
     ck_assert(reports("NetworkPolicy testers.test"));
     opworld_patch(&w, POLICIES "testers",
                   "{\"metadata\":{\"annotations\":{\"coalmine.dev/canary-only\":\"true\"}}}");
@@ -355,15 +357,16 @@ START_TEST(a_copy_gives_way_to_the_users_own)
     network("podinfo", "podSelector: " APP("podinfo") ", " FROM("front"));
     install("kubernetes");
     if (_i == 0)
-        network("podinfo", "podSelector: " BOTH ", " FROM("front"));
+        opworld_patch(&w, POLICIES "podinfo",
+                      "{\"spec\":{\"podSelector\":{\"matchLabels\":null,\"matchExpressions\":[{\"key\":"
+                      "\"app\",\"operator\":\"In\",\"values\":[\"podinfo\",\"podinfo-primary\"]}]}}}");
     else
-        opworld_patch(&w, POLICIES "podinfo-primary",
+        opworld_patch(&w, POLICIES COPY,
                       "{\"metadata\":{\"annotations\":{\"kubectl.kubernetes.io/last-applied-"
                       "configuration\":\"{}\"}},\"spec\":{\"ingress\":null}}");
     opworld_run_for(&w, MINUTE);
-    ck_assert_int_eq(get(r, "podinfo-primary") != NULL, _i == 1);
-    ck_assert(!strstr(spec_of(r, "podinfo-primary"), "front"));
-    ck_assert_ptr_null(get(r, "podinfo-podinfo-primary"));
+    ck_assert_int_eq(get(r, COPY) != NULL, _i == 1);
+    ck_assert(!strstr(spec_of(r, COPY), "front"));
     ck_assert_ptr_null(routed());
 }
 END_TEST
@@ -380,10 +383,10 @@ START_TEST(an_old_primary_gets_all_copies_when_a_policy_is_edited)
     ck_assert(reports("NetworkPolicy nightly.test") && reports("NetworkPolicy podinfo.test"));
     deploy(2, HTTP(80));
     run_until("Succeeded"); /* blue/green shows nothing about the Service's callers */
-    ck_assert_ptr_null(get(&RESOURCE_NETWORK_POLICY, "podinfo-primary"));
+    ck_assert_ptr_null(get(&RESOURCE_NETWORK_POLICY, COPY));
     network("nightly", "podSelector: " APP("podinfo") ", " FROM("backup"));
     opworld_run_for(&w, MINUTE);
-    ck_assert_ptr_nonnull(get(&RESOURCE_NETWORK_POLICY, "podinfo-primary"));
+    ck_assert_ptr_nonnull(get(&RESOURCE_NETWORK_POLICY, COPY));
     ck_assert_ptr_nonnull(get(&RESOURCE_NETWORK_POLICY, "nightly-podinfo-primary"));
     ck_assert_ptr_null(routed());
 }
@@ -397,7 +400,7 @@ START_TEST(an_old_primary_gets_its_copy_after_weights_in_the_mesh)
                   "{\"spec\":{\"analysis\":{\"iterations\":null,\"stepWeights\":[50]}}}");
     deploy(2, HTTP(80));
     run_until("Succeeded");
-    ck_assert_ptr_nonnull(get(&RESOURCE_NETWORK_POLICY, "podinfo-primary"));
+    ck_assert_ptr_nonnull(get(&RESOURCE_NETWORK_POLICY, COPY));
 }
 END_TEST
 
@@ -408,7 +411,7 @@ START_TEST(an_old_primary_gets_no_budget_that_blocks_every_drain)
     ck_assert(reports("a copy would block every drain"));
     opworld_patch(&w, DEPLOYMENT "-primary", "{\"spec\":{\"replicas\":5}}");
     opworld_run_for(&w, MINUTE);
-    ck_assert_ptr_nonnull(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary"));
+    ck_assert_ptr_nonnull(get(&RESOURCE_DISRUPTION_BUDGET, COPY));
 }
 END_TEST
 
@@ -424,12 +427,12 @@ START_TEST(a_budget_must_allow_an_eviction_at_the_autoscalers_minimum)
     opworld_patch(&w, DEPLOYMENT "-primary", "{\"spec\":{\"replicas\":6}}");
     w.options.deviations = PROFILE_DEFAULT;
     opworld_run_for(&w, MINUTE);
-    ck_assert_ptr_null(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary"));
+    ck_assert_ptr_null(get(&RESOURCE_DISRUPTION_BUDGET, COPY));
     ck_assert(reports("a copy would block every drain"));
     object(&RESOURCE_HPA, "cpu", "minReplicas: 3, " SCALES);
     deploy(2, HTTP(80));
     run_until("Succeeded");
-    ck_assert_ptr_nonnull(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary"));
+    ck_assert_ptr_nonnull(get(&RESOURCE_DISRUPTION_BUDGET, COPY));
 }
 END_TEST
 
@@ -444,10 +447,10 @@ START_TEST(two_canaries_of_one_old_primary_share_its_copies)
           "1, iterations: 1}}}");
     install_as_flagger("kubernetes");
     ck_assert_str_eq(opworld_status(&w, "admin", "phase"), "Initialized");
-    ck_assert_ptr_nonnull(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary"));
-    before = build_dup(shown(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary")));
+    ck_assert_ptr_nonnull(get(&RESOURCE_DISRUPTION_BUDGET, COPY));
+    before = build_dup(shown(get(&RESOURCE_DISRUPTION_BUDGET, COPY)));
     opworld_run_for(&w, MINUTE);
-    ck_assert_str_eq(shown(get(&RESOURCE_DISRUPTION_BUDGET, "podinfo-primary")), before);
+    ck_assert_str_eq(shown(get(&RESOURCE_DISRUPTION_BUDGET, COPY)), before);
     free(before);
 }
 END_TEST
@@ -479,7 +482,7 @@ START_TEST(a_permission_that_comes_late_cuts_no_caller_off)
     grant("'*'");
     opworld_run_for(&w, MINUTE);
     ck_assert(reports("AuthorizationPolicy podinfo.test"));
-    ck_assert_ptr_null(get(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo-primary"));
+    ck_assert_ptr_null(get(&RESOURCE_ISTIO_AUTHORIZATION, COPY));
 }
 END_TEST
 
@@ -493,18 +496,18 @@ START_TEST(an_old_primary_gets_no_copy_while_one_is_refused)
     install_as_flagger("kubernetes");
     network("podinfo", "podSelector: " APP("podinfo") ", " FROM("front"));
     opworld_run_for(&w, MINUTE);
-    ck_assert_ptr_null(get(r, "podinfo-primary"));
+    ck_assert_ptr_null(get(r, COPY));
     ck_assert(reports("add istio to the chart's value providers"));
     grant("'*'");
     opworld_run_for(&w, MINUTE);
-    ck_assert_ptr_nonnull(get(r, "podinfo-primary"));
-    ck_assert_ptr_nonnull(get(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo-primary"));
+    ck_assert_ptr_nonnull(get(r, COPY));
+    ck_assert_ptr_nonnull(get(&RESOURCE_ISTIO_AUTHORIZATION, COPY));
 }
 END_TEST
 
 static bool has_copy_of_access(void)
 {
-    return get(&RESOURCE_ISTIO_AUTHORIZATION, "podinfo-primary") != NULL ||
+    return get(&RESOURCE_ISTIO_AUTHORIZATION, COPY) != NULL ||
            get(&RESOURCE_ISTIO_AUTHORIZATION, "nightly-podinfo-primary") != NULL;
 }
 
@@ -556,7 +559,7 @@ static void expect_stop(const char *text)
     ck_assert_msg(strstr(json_text(condition_find(status, "InSync"), "message"), text), "%s",
                   shown(status));
     ck_assert_ptr_null(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"));
-    ck_assert_ptr_null(get(&RESOURCE_NETWORK_POLICY, "podinfo-primary"));
+    ck_assert_ptr_null(get(&RESOURCE_NETWORK_POLICY, COPY));
 }
 
 START_TEST(a_copy_that_may_not_be_written_stops_a_new_canary)
@@ -631,16 +634,27 @@ END_TEST
 
 /* ---- an HPA that the Canary does not name ---- */
 
-START_TEST(only_a_new_canary_adopts_the_hpa)
+static void add_hpa(struct opworld *world)
 {
     object(&RESOURCE_HPA, "cpu", SCALES);
-    if (_i == 0) {
+    cond_notify(world->tasks, &world->moved);
+}
+
+START_TEST(the_only_hpa_is_adopted_whenever_it_appears)
+{
+    if (_i < 2)
+        object(&RESOURCE_HPA, "cpu", SCALES);
+    if (_i == 0)
         install_as_flagger("kubernetes");
-        ck_assert_ptr_null(get(&RESOURCE_HPA, "cpu-primary"));
-        ck_assert_str_eq(json_text(routed(), "reason"), "AutoscalerMissesPrimary");
-        return;
+    else
+        install("kubernetes");
+    if (_i == 2) { /* while the Canary is at rest */
+        w.later = add_hpa;
+        w.later_ms = 2 * MINUTE + 3000;
+        opworld_run_for(&w, 3 * MINUTE);
+        w.later = NULL;
     }
-    install("kubernetes");
+    ck_assert_ptr_nonnull(get(&RESOURCE_HPA, "cpu-primary"));
     deploy(2, HTTP(80));
     run_until("Succeeded"); /* by another process */
     ck_assert_ptr_nonnull(get(&RESOURCE_HPA, "cpu-primary"));
@@ -650,6 +664,38 @@ START_TEST(only_a_new_canary_adopts_the_hpa)
     run_until("Succeeded");
     ck_assert(strstr(spec_of(&RESOURCE_DEPLOYMENT, "podinfo-primary"), "podinfo:3"));
     ck_assert_ptr_null(get(&RESOURCE_HPA, "cpu-primary"));
+}
+END_TEST
+
+#define FOR_PRIMARY                                                                                \
+    "maxReplicas: 9, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo-primary}"
+
+START_TEST(an_hpa_that_is_too_small_gets_an_alert_until_its_advice_is_followed)
+{
+    install("kubernetes");
+    object(&RESOURCE_HPA, "cpu",
+           "maxReplicas: 3, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}");
+    opworld_run_for(&w, MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_HPA, "cpu-primary"));
+    ck_assert(reports("raise that, or give the primary an autoscaler of its own"));
+    object(&RESOURCE_HPA, _i == 0 ? "cpu" : "production", _i == 0 ? SCALES : FOR_PRIMARY);
+    opworld_run_for(&w, MINUTE);
+    ck_assert_int_eq(get(&RESOURCE_HPA, "cpu-primary") != NULL, _i == 0);
+    ck_assert_ptr_null(routed());
+}
+END_TEST
+
+START_TEST(the_users_hpa_for_the_primary_replaces_the_copy_at_once)
+{
+    object(&RESOURCE_HPA, "cpu", SCALES);
+    install("kubernetes");
+    object(&RESOURCE_HPA, "production", FOR_PRIMARY);
+    opworld_run_for(&w, 5000);
+    ck_assert_ptr_null(get(&RESOURCE_HPA, "cpu-primary"));
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    ck_assert_ptr_null(get(&RESOURCE_HPA, "cpu-primary"));
+    ck_assert_ptr_null(routed());
 }
 END_TEST
 
@@ -698,7 +744,9 @@ static const struct test tests[] = {
     TEST(a_copy_that_may_not_be_written_stops_a_new_canary),
     TEST_EACH(a_proven_loss_stops_a_new_canary_before_any_copy, stops),
     TEST(the_hpa_of_keda_stops_a_new_canary),
-    TEST_TIMES(only_a_new_canary_adopts_the_hpa, 2),
+    TEST_TIMES(the_only_hpa_is_adopted_whenever_it_appears, 3),
+    TEST_TIMES(an_hpa_that_is_too_small_gets_an_alert_until_its_advice_is_followed, 2),
+    TEST(the_users_hpa_for_the_primary_replaces_the_copy_at_once),
     TEST(the_adopted_hpa_survives_a_replace_that_no_operator_saw),
 };
 

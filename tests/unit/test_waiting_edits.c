@@ -105,7 +105,7 @@ static const struct edit {
     {BY_HPA, HPA, METADATA("labels", "a"), "labels of HorizontalPodAutoscaler podinfo will"},
     {"", TARGET, METADATA("annotations", "a"), "annotations of Deployment podinfo will"},
     {"", TARGET, METADATA("labels", "team"), "labels of Deployment podinfo will"},
-    {BY_HPA, CANARY, SPEC("\"autoscalerRef\":null"), "the removal of autoscalerRef will"},
+    {BY_KEDA, CANARY, SPEC("\"autoscalerRef\":null"), "the removal of autoscalerRef will"},
     {BY_KEDA, KEDA, SPEC("\"cooldownPeriod\":null"), "cooldownPeriod of ScaledObject podinfo will"},
     {BY_KEDA, KEDA, SPEC("\"triggers\":[{\"type\":\"memory\"}]"), "triggers of ScaledObject"},
 };

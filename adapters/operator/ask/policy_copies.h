@@ -39,6 +39,7 @@ struct policy_search {
     cJSON *target, *primary, *owners;
     cJSON *home; /* the Canary's Namespace, once the rule has asked for it */
     bool has_asked_home;
+    bool follows_labels; /* a change of the pods' labels will wake the Canary */
     bool has_failed; /* a read has failed, so the rule's writes may be wrong */
 };
 /* Returns false if the Canary's pods are unknown. Call policy_search_release() in any case. */
@@ -46,6 +47,15 @@ bool policy_search_begin(struct op_tick *t, struct policy_search *s);
 /* Add the reason why the primary lacks its target's autoscaler, if it does. */
 void policy_search_scalers(struct policy_search *s, struct losses *losses);
 void policy_search_release(struct policy_search *s);
+
+/* ---- policy_held.c ---- */
+
+/* Is this entry of policy_plan.waiting or .held of one of these kinds? */
+bool policy_entry_is_of(const cJSON *entry, unsigned kinds);
+/* Call policies_plan(). An installed primary gets a held policy only if that has been edited. */
+void policy_held_plan(struct policy_search *s, struct policy_plan *ret_plan);
+/* Store which policies the plan has held. Returns 0 or -Exxx. */
+int policy_held_store(const struct policy_search *s, const struct policy_plan *plan);
 
 /* ---- policy_writes.c ---- */
 

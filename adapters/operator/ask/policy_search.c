@@ -32,6 +32,15 @@ static struct feed *await_feed(struct policy_search *s, const struct resource *r
     return f;
 }
 
+/* Let a change of the labels of this workload's pods, or of its primary's, wake the Canary. */
+static void follow_labels(struct op_tick *t, struct feed *f, const char *ns, const char *name)
+{
+    cJSON *unused = build_object(NULL);
+
+    find_in(t, f, ns, POLICY_KEY_PODS, name, unused);
+    json_free(unused);
+}
+
 static void find(void *self, const struct resource *r, const char *ns, const char *label,
                  const char *value, cJSON *found)
 {
@@ -44,6 +53,11 @@ static void find(void *self, const struct resource *r, const char *ns, const cha
         find_in(s->t, s->feeds[i], ns, label, value, found);
     else if (r == &RESOURCE_HPA)
         find_in(s->t, await_feed(s, r), ns, label, value, found);
+    /* Without policies, the operator needs no index of workloads. */
+    if (r != &RESOURCE_HPA && found->child != nullptr && !s->follows_labels) {
+        s->follows_labels = true;
+        follow_labels(s->t, await_feed(s, pods_kind(s->t)), s->t->job->ns, s->request.target);
+    }
 }
 
 /* May another operator have a primary with this label, where this one cannot look? */
@@ -55,19 +69,42 @@ static bool may_be_unwatched(const struct operator_options *o, const char *ns, c
            (o->selector_labels ? is_one_of(label, o->selector_labels) : is_version_label(label));
 }
 
-static bool has_primary(void *self, const char *ns, const char *label, const char *value)
+/* Append each of `primaries` to `found`, with its target. */
+static void add_pairs(struct op_tick *t, struct feed *f, const cJSON *primaries, cJSON *found)
+{
+    size_t count;
+    const cJSON **sorted = build_sorted(primaries, &count);
+
+    for (size_t i = 0; i < count; i++) {
+        const char *ns = policy_namespace(sorted[i]), *name = object_name(sorted[i]);
+        char *target = build_text("%.*s", (int)policy_plain_length(name), name);
+
+        follow_labels(t, f, ns, target);
+        build_append(found, build_object("namespace", build_str(ns), "target",
+                                         build_own(kube_cache_read(f->cache, ns, target)),
+                                         "primary", build_copy(sorted[i]), NULL));
+        free(target);
+    }
+    free(sorted);
+}
+
+static bool has_primary(void *self, const char *ns, const char *label, const char *value,
+                        cJSON *found)
 {
     static const struct resource *const kinds[] = {&RESOURCE_DEPLOYMENT, &RESOURCE_DAEMONSET};
     struct policy_search *s = self;
-    cJSON *found = build_object(NULL);
-    bool has = may_be_unwatched(&s->t->op->o, ns, label);
 
-    for (size_t i = 0; i < 2 && !has; i++) {
-        find_in(s->t, await_feed(s, kinds[i]), ns, label, value, found);
-        has = found->child != NULL;
+    if (may_be_unwatched(&s->t->op->o, ns, label) && *ns != '\0')
+        return true;
+    for (size_t i = 0; i < 2 && found->child == nullptr; i++) {
+        struct feed *f = await_feed(s, kinds[i]);
+        cJSON *primaries = build_object(NULL);
+
+        find_in(s->t, f, ns, label, value, primaries);
+        add_pairs(s->t, f, primaries, found);
+        json_free(primaries);
     }
-    json_free(found);
-    return has;
+    return found->child != nullptr || may_be_unwatched(&s->t->op->o, ns, label);
 }
 
 /* Few policies need these labels, so the operator does not watch namespaces. */
@@ -147,7 +184,12 @@ void policy_search_scalers(struct policy_search *s, struct losses *losses)
     if (s->feeds[POLICY_KIND_COUNT] != NULL)
         find(s, &RESOURCE_HPA, s->t->job->ns, POLICY_KEY_SCALES, target, hpas);
     if (!s->t->spec->has_autoscaler)
-        (void)unnamed_scaler_choose(hpas, target, false, losses);
+        (void)unnamed_scaler_choose(hpas, target, s->t->job->ask->hpas.primary_pods, losses);
+    else if (s->t->job->ask->hpas.is_refused)
+        losses_add(losses, LOSS_ALERTS, SCALER_REASON,
+                   "the primary has no autoscaler, because the copy of %s %s is refused: allow it "
+                   "in your quota or admission policy",
+                   RESOURCE_HPA.kind, s->t->decoded->objects.scaler.name);
     json_free(hpas);
 }
 

@@ -4,11 +4,16 @@
  *   policies     "new" if the primary has had its policies from the start. For an older one, a list
  *                of the access policies that wait, as KIND/HASH, and of the kinds not yet read.
  *   autoscaler   the HPA that the Canary uses without naming it
+ *   heldPolicies the policies that wait for their own next edit, as KIND/HASH; missing if none do
  *
- * The process remembers them too, because `kubectl replace` removes the state's annotation.
+ * The process remembers the first two, because `kubectl replace` removes the state's annotation.
  */
+#include "adapters/operator/keep/policy_note.h"
+
 #include "adapters/base/json_build.h"
 #include "adapters/operator/keep/state.h"
+
+#define STATE_HELD_POLICIES "heldPolicies"
 
 static cJSON *note_new(const struct op_tick *t, const cJSON *before)
 {
@@ -28,6 +33,7 @@ void policy_note_put(const struct op_tick *t, cJSON *state, const cJSON *before)
     const struct adopted_scaler *scaler = t->job->scaler;
 
     build_set(state, STATE_POLICIES, note_new(t, before));
+    build_set(state, STATE_HELD_POLICIES, build_copy(json_get(before, STATE_HELD_POLICIES)));
     if (scaler != NULL && *scaler->name == '\0')
         json_remove(state, STATE_AUTOSCALER);
     else if (scaler != NULL)
@@ -73,4 +79,24 @@ int policy_note_store(struct op_tick *t, const cJSON *note)
         return state_store(t, state);
     json_free(state);
     return 0;
+}
+
+cJSON *policy_note_read_held(struct op_tick *t)
+{
+    cJSON *state = state_now(t);
+    cJSON *held = build_copy(json_get(state, STATE_HELD_POLICIES));
+
+    json_free(state);
+    return held;
+}
+
+int policy_note_store_held(struct op_tick *t, const cJSON *held)
+{
+    cJSON *state;
+
+    if (!state_is_kept(t))
+        return 0;
+    state = state_copy(t);
+    build_set_or_remove(state, STATE_HELD_POLICIES, held->child ? build_copy(held) : nullptr);
+    return state_store(t, state);
 }

@@ -70,8 +70,9 @@ ok "KEDA: resumed for the release, paused after it"
 
 for name in web queue; do
     kn patch canary $name --type merge -p '{"spec": {"autoscalerRef": null}}' >/dev/null || fail "autoscalerRef was not removed"
-    push $name app:3
 done
+kn delete hpa web >/dev/null # or else the Canary adopts it
+for name in web queue; do push $name app:3; done
 for name in web queue; do await 300 "the primary's image" is app:3 image $name-primary; done
 want "the primaries' autoscalers" "" kn get hpa/web-primary scaledobject/queue-primary --ignore-not-found -o name
 ok "a promotion deletes the autoscalers that the Canaries no longer name"

@@ -64,7 +64,7 @@ want "copies" 8 copies
 want "the condition Routed" "" get canary shop '{.status.conditions[?(@.type=="Routed")].message}'
 ok "a NotIn stops the Canary until it names the primary, which then gets a copy of each kind"
 
-await 120 "the budget counts the primary's pods" is 2 get pdb shop-primary '{.status.currentHealthy}'
+await 120 "the budget counts the primary's pods" is 2 get pdb shop-shop-primary '{.status.currentHealthy}'
 is_refused || fail "an eviction ignores the budget: $(evict)"
 kn patch pdb shop --type merge -p '{"spec": {"minAvailable": 1}}' >/dev/null
 await 60 "an eviction after the budget's edit" evict
