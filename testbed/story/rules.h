@@ -36,6 +36,7 @@
     X(SYNCS,       "syncs",     "what a sync undoes is restored at once") \
     X(PROMPT,      "in-place",  "in place, pods come and go at once") \
     X(DECLARED,    NULL,        "at rest, production has what Git says") \
+    X(POLICIES,    NULL,        "production keeps its policies") \
     X(THRESHOLD,   NULL,        "no check follows the last bad one that is allowed") \
     X(CONDITION,   NULL,        "the Deployment tells how its release stands") \
     /* routes */ \
@@ -94,8 +95,9 @@ enum story_rule {
 };
 
 /* Sets of rules: a bit for each. */
+static_assert(RULE_COUNT <= 64);
 #define RULE_BIT(rule) (UINT64_C(1) << (rule))
-#define RULES_ALL (RULE_BIT(RULE_COUNT) - 1)
+#define RULES_ALL (UINT64_MAX >> (64 - RULE_COUNT))
 /* Those that give the operator a time for something. */
 #define RULES_TIMED (RULE_BIT(RULE_SUM) - 1)
 const char *story_rule_name(enum story_rule rule);

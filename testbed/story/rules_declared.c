@@ -20,6 +20,14 @@ static bool is_said_to_wait(const struct stage *s, const struct watched *w, cons
     return strstr(json_text(condition_find(status_of(s, w), "Scaled"), "message"), field) != NULL;
 }
 
+static bool scaler_is_said_to_be_refused(const struct stage *s, const struct watched *w)
+{
+    const cJSON *routed = condition_find(status_of(s, w), "Routed");
+
+    return strcmp(json_text(routed, "reason"), "AutoscalerMissesPrimary") == 0 &&
+           strstr(json_text(routed, "message"), " is refused") != NULL;
+}
+
 /* ---- the template and its configs ---- */
 
 static bool names_copy_of(const char *copy, const char *name)
@@ -129,7 +137,7 @@ static int64_t bound_for_primary(const struct stage *s, const struct watched *w,
     const cJSON *ref = json_at(stage_canary(s, w->name), "spec", "autoscalerRef", NULL);
 
     return json_int(json_get(ref, "primaryScalerReplicas"), bound,
-                    bound_in_git(s, json_text(ref, "name"), bound));
+                    bound_in_git(s, stage_scaler_name(s, w->name), bound));
 }
 
 size_t declared_within_maximum(const struct stage *s, const struct watched *w, size_t pods)
@@ -179,7 +187,7 @@ static bool lacks_replicas(const struct stage *s, const struct watched *w, const
 
     if (annotation)
         return !f->scaled_by_hand && now->wanted[SIDE_PRIMARY] != strtoll(annotation, NULL, 10);
-    if (!now->alike || json_at(stage_canary(s, w->name), "spec", "autoscalerRef", NULL))
+    if (!now->alike || *stage_scaler_name(s, w->name) != '\0')
         return false;
     if (now->wanted[SIDE_CANARY] > 1 && now->wanted[SIDE_CANARY] != now->wanted[SIDE_PRIMARY] &&
         !f->scaled_by_hand && in_sync_says(s, w, "Promoted") &&
@@ -244,7 +252,7 @@ static const char *find_gap(const struct stage *s, const struct watched *w, cons
     if (w->is_in_place) /* one Deployment has the autoscaler, the replicas and the configs */
         return NULL;
     if (stage_scaler(s, w->name, SIDE_CANARY) && !stage_scaler(s, w->name, SIDE_PRIMARY))
-        return "autoscaler";
+        return scaler_is_said_to_be_refused(s, w) ? NULL : "autoscaler";
     if ((!w->declared.minimum_is_hidden && lacks_bound(s, w, "minReplicas")) ||
         lacks_bound(s, w, "maxReplicas"))
         return scaler_bounds;

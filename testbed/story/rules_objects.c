@@ -89,10 +89,19 @@ static const char *referred(const cJSON *canary, const char *member)
     return json_text(json_at(canary, "spec", member, NULL), "name");
 }
 
+/* Is it the copy of an HPA that the Canary does not name? That HPA may be gone already. */
+static bool is_adopted_scaler(const struct watched *w, const cJSON *canary, const cJSON *hpa)
+{
+    return *referred(canary, "autoscalerRef") == '\0' &&
+           strcmp(json_text(owner_of(hpa), "name"), w->name) == 0 &&
+           name_is_joined(referred(hpa, "scaleTargetRef"), w->target, "-primary");
+}
+
 static bool is_of(const struct stage *s, const struct watched *w, const struct simkube_write *write)
 {
     const cJSON *canary = stage_canary(s, w->name);
     const char *ingress = referred(canary, "ingressRef"), *name = write->name;
+    const cJSON *object = write->before ? write->before : write->after;
 
     if (strcmp(write->resource, "canaries") == 0)
         return strcmp(name, w->name) == 0;
@@ -102,7 +111,13 @@ static bool is_of(const struct stage *s, const struct watched *w, const struct s
         return *ingress && strncmp(name, ingress, strlen(ingress)) == 0;
     if (strcmp(write->resource, "horizontalpodautoscalers") == 0 ||
         strcmp(write->resource, "scaledobjects") == 0)
-        return is_made_of(name, referred(canary, "autoscalerRef")) || is_made_of(name, w->target);
+        return is_made_of(name, stage_scaler_name(s, w->name)) || is_made_of(name, w->target) ||
+               is_adopted_scaler(w, canary, object);
+    if (strcmp(write->resource, "networkpolicies") == 0 ||
+        strcmp(write->resource, "poddisruptionbudgets") == 0)
+        return strcmp(json_text(json_at(object, "metadata", "annotations", NULL),
+                                "coalmine.dev/copied-for"),
+                      w->target) == 0;
     if (!write_is_workload(write) && !users_are_routed_by(write->resource) &&
         strcmp(write->resource, "services") != 0 &&
         strcmp(write->resource, "destinationrules") != 0)
@@ -395,8 +410,10 @@ void rules_write(struct stage *s, const struct simkube_write *write)
         note_configs(s, write->after);
     for (size_t i = 0; i < s->watched_count; i++) {
         note_write(s, &s->watched[i], write);
-        if (!s->watched[i].is_in_place)
+        if (!s->watched[i].is_in_place) {
             serving_write(s, &s->watched[i], write, is_operator);
+            policies_write(s, &s->watched[i], write);
+        }
         if (is_operator && is_event && !s->watched[i].written.gone)
             rules_of_event(s, &s->watched[i], write->after);
     }

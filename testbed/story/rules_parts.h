@@ -11,6 +11,7 @@
  *     rules_replicas.c  the number of pods, and the budget of a release
  *     rules_pods.c      what the checked pods have read
  *     rules_declared.c  what Git says, and production has at rest
+ *     rules_policies.c  the primary's copies of policies and budgets
  *     rules_verdict.c   good, bad and unclear versions, and how many bad checks end a release
  *     rules_fleet.c, git_host.c   the set of a group, turns, reverts in Git
  * The others hold however late the operator is:
@@ -190,6 +191,8 @@ void fleet_time(struct stage *s, struct watched *w, const struct story_asked *a,
 void declared_event(const struct stage *s, struct watched *w, const struct story_event *e);
 void declared_change(const struct stage *s, struct watched *w, const struct seen *now);
 void declared_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms);
+void policies_write(const struct stage *s, struct watched *w, const struct simkube_write *write);
+void policies_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms);
 /* These pods, or the lower maximum that the primary's autoscaler has got from Git. */
 size_t declared_within_maximum(const struct stage *s, const struct watched *w, size_t pods);
 void threshold_change(struct watched *w, const struct seen *now);

@@ -310,6 +310,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
             pods_time(s, w, &a, ms);
         fleet_time(s, w, &a, ms);
         declared_time(s, w, &a, ms);
+        policies_time(s, w, &a, ms);
     }
     count_time(&w->ahead_ms, is_ahead(s, w, &a) && !has_left_mesh(s), false, ms);
     count_time(&w->closed_ms, has_gate(s, &a, "confirm-promotion", false), false, ms);

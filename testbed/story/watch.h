@@ -180,6 +180,14 @@ struct declared_facts {
     bool minimum_is_hidden;   /* the autoscaler's last edit has written what stood there anyway */
 };
 
+/* What the rule about the copies of policies remembers (rules_policies.c). */
+enum { COPIED_POLICIES_MAX = 16 };
+struct policy_facts {
+    uint64_t copied[COPIED_POLICIES_MAX]; /* a hash for each policy that the primary has had */
+    char lost[128];                       /* one that it lacks now; "" = none */
+    ms_t lost_ms;
+};
+
 /* What the rules about the threshold remember (rules_verdict.c). */
 struct check_facts {
     int64_t bad;     /* checks of the target's revision that are certainly bad, in this analysis */
@@ -215,6 +223,7 @@ struct watched {
     struct second_deploy_facts second_deploy;
     struct advance_facts advance;
     struct declared_facts declared;
+    struct policy_facts policies;
     struct check_facts checks;
     struct share_history shares;
     struct in_place_facts in_place;

@@ -54,8 +54,9 @@ struct draft {
     bool takes_turns, grouped, autoscaled;
     bool declares_replicas; /* in an annotation, which excludes an autoscaler */
     bool syncs_scaler;      /* a deploy tool would undo an edit of the autoscaler */
+    bool scaler_is_late;    /* the target's HPA comes after the Canary, which does not name it */
     bool loses_secret;
-    enum { PORT_NONE, PORT_UNNAMED, PORT_NAMED } port; /* each version listens on its own */
+    enum { PORT_NONE, PORT_UNNAMED, PORT_NAMED } port; /* each version has its own, and a label */
     bool taken_over; /* the app has a Service and a route before the Canary comes */
     int64_t gather_s; /* about how long a check waits for its requests */
     int64_t opens_s; /* when the window for releases opens; 0 = there is none */
@@ -104,6 +105,10 @@ void draw_quota(struct draft *d); /* after all troubles */
 void trouble_harmless_pods(struct draft *d);
 void trouble_config_under_pods(struct draft *d);
 void draw_crash_loop(struct draft *d); /* after all troubles */
+
+/* troubles_policies.c */
+#define VERSION_LABEL "helm.sh/chart"
+void draw_policies(struct draft *d, uint64_t seed); /* after all troubles */
 
 /* troubles_in_place.c */
 void draw_in_place_canary(struct draft *d);

@@ -178,13 +178,14 @@ static void write_operator(const struct draft *d, struct strbuf *out)
     strbuf_release(&options);
 }
 
-/* Version vN listens on port 8080 + N. */
+/* Version vN listens on port 8080 + N, and has N in a label. */
 static void write_deployment(const struct draft *d, int version, struct strbuf *out)
 {
-    strbuf_addf(out,
-                "{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: "
-                "{template: {spec: {containers: [{name: podinfo, image: \"podinfo:v%d\"",
-                version);
+    strbuf_adds(out, "{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: "
+                     "{template: {");
+    if (d->port != PORT_NONE && !d->in_place)
+        strbuf_addf(out, "metadata: {labels: {" VERSION_LABEL ": v%d}}, ", version);
+    strbuf_addf(out, "spec: {containers: [{name: podinfo, image: \"podinfo:v%d\"", version);
     if (d->config || d->secret)
         strbuf_addf(out, ", envFrom: [%s%s%s]", d->config ? "{configMapRef: {name: settings}}" : "",
                     d->config && d->secret ? ", " : "", d->secret ? "{secretRef: {name: db}}" : "");
@@ -361,6 +362,7 @@ void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
     draw_quota(d);
     draw_min_ready(d, seed);
     draw_crash_loop(d);
+    draw_policies(d, seed);
     write_and_free(d, seed, out);
 }
 

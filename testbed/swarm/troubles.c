@@ -560,7 +560,16 @@ static void second_service(struct draft *d)
     "{" HPA_KIND ", metadata: {name: " name "}, spec: {scaleTargetRef: {apiVersion: apps/v1, "     \
     "kind: Deployment, name: podinfo}, maxReplicas: 30}}"
 
-/* Before the release or during it, the Canary names another autoscaler, or none. */
+/* The pods are busy, and get an HPA that the Canary does not name. */
+static void late_autoscaler(struct draft *d, int64_t at_ms)
+{
+    d->calm = false;
+    d->scaler_is_late = true;
+    d->load = (d->replicas * 3 + 3) / 4;
+    draft_happen(d, draft_chance(d, 30) ? d->release_s * 1000 : at_ms, "apply: " HPA("late"));
+}
+
+/* Before the release or during it, the Canary names another autoscaler, or none, or one appears. */
 static void other_autoscaler(struct draft *d)
 {
     int64_t at = draft_chance(d, 50) ? draft_under_way(d) : d->release_s * 1000 - 500;
@@ -568,6 +577,10 @@ static void other_autoscaler(struct draft *d)
     if (d->autoscaled || d->declares_replicas)
         return;
     d->autoscaled = true;
+    if (draft_chance(d, 40)) {
+        late_autoscaler(d, at);
+        return;
+    }
     draft_item(&d->spec, "autoscalerRef: {" HPA_KIND ", name: podinfo}");
     strbuf_adds(&d->documents, "--- " HPA("podinfo") "\n");
     if (draft_chance(d, 50)) {

@@ -141,7 +141,7 @@ static void autoscaler_is_edited(struct draft *d)
     int64_t at;
 
     trouble_autoscaled(d);
-    if (d->load == 0 || d->syncs_scaler)
+    if (d->load == 0 || d->syncs_scaler || d->scaler_is_late)
         return;
     d->load = draft_between(d, 2, 6);
     at = any_time(d);

@@ -81,11 +81,29 @@ static struct story_result play(const char *text)
     "canary: {autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: "   \
     "podinfo}}\n"
 
+#define OF_VERSION(name, app, version)                                                             \
+    "{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: " name "}, spec: "        \
+    "{selector: {matchLabels: {app: " app ", version: " version "}}}}"
+#define LABELLED(version)                                                                          \
+    "{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {template: "         \
+    "{metadata: {labels: {version: " version "}}}}}"
+/* A release changes a label that the budget selects. The primary's copy then selects `version`. */
+#define COPY_FOLLOWS(version)                                                                      \
+    FLAGGER_AND("production keeps its policies, weights sum to 100")                               \
+    DEPLOY "- {at: 55s, apply: " LABELLED("v2") "}\n"                                              \
+    "- {at: 55s, apply: " OF_VERSION("podinfo", "podinfo", "v2") "}\n"                             \
+    "- {at: 55s, apply: " OF_VERSION("podinfo-primary", "podinfo-primary", version) "}\n"          \
+    "--- " LABELLED("v1") "\n--- " OF_VERSION("podinfo", "podinfo", "v1") "\n"                     \
+    "--- " OF_VERSION("podinfo-primary", "podinfo-primary", "v1") "\n"
+
 static const struct breach {
     const char *text;
     enum story_rule rule;
     const char *what;
 } breaches[] = {
+    {COPY_FOLLOWS("v2"), RULE_POLICIES,
+     "podinfo: pods of the primary have lost poddisruptionbudgets/podinfo"},
+    {COPY_FOLLOWS("null"), RULE_COUNT, NULL},
     {FLAGGER DEPLOY "- {at: 75s, apply: " SETTINGS("blue") "}\n" READS_SETTINGS, RULE_CHECKED,
      "podinfo: a config is promoted that the checked pods never read"},
     {FLAGGER "world: {replicas: 8}\n" DEPLOY "- {at: 55s, scale: 1}\n", RULE_REPLICAS,
@@ -393,6 +411,21 @@ START_TEST(no_rule_is_broken_on_ordinary_days)
 }
 END_TEST
 
+START_TEST(no_rule_is_broken_by_versioned_selectors_or_late_autoscalers)
+{
+    static const char *const names[] = {"port-that-moves", "other-autoscaler"};
+    static const char *const marks[] = {"apply: {apiVersion: policy/v1", "{name: late}"};
+    const uint64_t trouble = troubles_find(names[_i], strlen(names[_i]));
+    struct strbuf lives = STRBUF_INIT;
+
+    for (uint64_t seed = 1; seed <= SEEDS / 3; seed++)
+        story_draw(seed, trouble, &lives);
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&lives), marks[_i]));
+    strbuf_release(&lives);
+    play_seeds(story_draw, trouble, SEEDS / 3);
+}
+END_TEST
+
 START_TEST(no_rule_is_broken_with_the_canary_of_init)
 {
     play_seeds(story_draw_first_canary, 0, SEEDS);
@@ -529,6 +562,7 @@ static const struct test tests[] = {
     TEST(no_rule_is_broken_in_lives_of_chance),
     TEST(no_rule_is_broken_where_one_answer_decides),
     TEST(no_rule_is_broken_on_ordinary_days),
+    TEST_TIMES(no_rule_is_broken_by_versioned_selectors_or_late_autoscalers, 2),
     TEST(no_rule_is_broken_with_the_canary_of_init),
     TEST_EACH(the_seeds_draw_each_kind_of_day, ways),
     TEST_EACH(a_gateway_that_accepts_the_route_excuses_no_rollback, early_rollbacks),
