@@ -8,6 +8,7 @@
 #include "tools/client/cluster_reader.h"
 #include "tools/client/held_deployments.h"
 #include "tools/client/kept_primaries.h"
+#include "tools/client/left_objects.h"
 
 struct canary_search {
     struct held_search held;
@@ -55,6 +56,10 @@ static int ask(struct kube_client *client, const struct args *args)
     }
     if (rc == 0)
         rc = kept_primaries_print(client, ns, search.uids, &error);
+    /* Those objects need no Coalmine, so a failure to list them must not stop an uninstall. */
+    if (rc >= 0 && left_objects_print(client, ns, args, &error) != 0)
+        fprintf(stderr, "coalmine removable: cannot list what deleted Canaries have left: %s\n",
+                error.message);
     json_free(search.held.targets);
     json_free(search.uids);
     if (rc < 0) {

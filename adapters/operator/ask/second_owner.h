@@ -46,6 +46,12 @@ bool target_has_rejected_version(struct op_tick *t, const cJSON *status, bool *r
  * the installation writes anything. Returns 0 or -Exxx.
  */
 int second_owner_adopt(struct op_tick *t);
+/*
+ * Prepare a new Canary to move its Service, after every stop has passed. Adopt the Service and the
+ * route that an earlier Canary has left (left_mark.h), and let the primary outlive this Canary.
+ * Returns 0 if the Service may move, or -Exxx with t->text.
+ */
+int second_owner_before_move(struct op_tick *t);
 
 /*
  * If an edit of targetRef has left a primary behind, note on it that the tick's target gets the
