@@ -13,20 +13,24 @@
 
 enum { LIST_WAIT_MS = 30000, LOOK_AGAIN_MS = 3600000 };
 
+#define LIST_FAILED "ListFailed"
+/* This names no kind, so that it alerts once, however many lists fail in turn. */
+#define UNREAD_STOP                                                                                \
+    "the operator cannot list all policies, so the primary might lack one: it keeps trying, and "  \
+    "the condition Routed names the kinds"
+
 /* ---- reading ---- */
 
-/*
- * Wait a limited time for the first list of `f`. A new Canary also waits while the list fails,
- * because it cannot stop later.
- */
-static void await_list(const struct loss_search *s, struct feed *f)
+/* How long may the list of `f` still take? All ticks share this time, so none waits twice. */
+static int64_t patience_ms(const struct feed *f)
 {
-    const int64_t until_ms = op_now_ms(f->op) + LIST_WAIT_MS;
+    return f->unread_ms + LIST_WAIT_MS - op_now_ms(f->op);
+}
 
-    while (!f->listed && !f->absent && !f->ended && (s->is_new || !f->failing)) {
-        const int64_t rest_ms = until_ms - op_now_ms(f->op);
-
-        if (rest_ms <= 0 || cond_wait(f->op->o.tasks, &f->changed, rest_ms) != 0)
+static void await_first_list(struct feed *f)
+{
+    while (!f->listed && !f->absent && !f->ended && !f->failing && patience_ms(f) > 0) {
+        if (cond_wait(f->op->o.tasks, &f->changed, patience_ms(f)) != 0)
             return;
     }
 }
@@ -38,6 +42,18 @@ static bool is_due(const struct loss_search *s, const struct feed *f)
            op_now_ms(f->op) - f->absent_ms >= LOOK_AGAIN_MS;
 }
 
+/* Note a list that a new Canary lacks. A refused one may still turn out to be forbidden. */
+static void add_unread(struct loss_search *s, const struct feed *f)
+{
+    const struct resource *kind = f->resource;
+
+    if (patience_ms(f) > 0 || f->refusals > 0)
+        s->awaits_list = true;
+    else
+        losses_add(&s->found, LOSS_UNKNOWN, LIST_FAILED, "the operator cannot list %s%s%s",
+                   kind->plural, *kind->group != '\0' ? "." : "", kind->group);
+}
+
 struct feed *loss_search_feed(struct loss_search *s, const struct resource *kind)
 {
     struct feed *f = or_abort(feed_find_on_demand(s->t->op, kind));
@@ -45,8 +61,10 @@ struct feed *loss_search_feed(struct loss_search *s, const struct resource *kind
 
     if (is_due(s, f))
         feed_look_again(f);
-    await_list(s, f);
-    if (f->listed && !f->absent)
+    if (!s->is_incomplete)
+        await_first_list(f);
+    /* A new Canary cannot stop later, so it trusts no cache that may lack a policy. */
+    if (s->is_new ? feed_is_current(f) : f->listed && !f->absent)
         return f;
     f->awaited = true;
     cluster_depend(s->t, f, "", "");
@@ -56,9 +74,7 @@ struct feed *loss_search_feed(struct loss_search *s, const struct resource *kind
                    "apply to the primary: grant that permission, as the chart does",
                    kind->plural, dot, kind->group);
     else if (!f->absent && s->is_new)
-        losses_add(&s->found, LOSS_UNKNOWN, "ListFailed",
-                   "%s%s%s could not be listed before the takeover", kind->plural, dot,
-                   kind->group);
+        add_unread(s, f);
     s->is_incomplete |= !f->absent;
     return NULL;
 }
@@ -81,7 +97,7 @@ cJSON *loss_search_list(struct loss_search *s, const struct resource *kind, cons
 
 cJSON *cluster_list_optional(void *tick, const struct resource *kind, const char *ns)
 {
-    struct loss_search s = {.t = tick, .is_new = true};
+    struct loss_search s = {.t = tick};
     cJSON *list = loss_search_list(&s, kind, ns);
 
     losses_release(&s.found); /* the search before the takeover has reported them */
@@ -175,7 +191,7 @@ bool application_serves_alone(struct op_tick *t)
     if (t->ask->metadata.has_primary)
         return false;
     inputs_init(&in, &s);
-    serves = takeover_serves_alone(&in.takeover);
+    serves = takeover_serves_alone(&in.takeover) || s.is_incomplete; /* it may have a route */
     inputs_release(&in);
     losses_release(&s.found);
     return serves;
@@ -241,15 +257,32 @@ static bool finds_new_kinds(struct controller *o)
     return finds;
 }
 
+/* Copy the losses that name a kind whose list fails. The caller releases the result. */
+static struct losses failed_lists(const struct losses *found)
+{
+    struct losses failed = {};
+
+    for (size_t i = 0; i < found->count; i++) {
+        if (strcmp(found->items[i].reason, LIST_FAILED) == 0)
+            losses_add(&failed, LOSS_UNKNOWN, LIST_FAILED, "%s", found->items[i].text);
+    }
+    return failed;
+}
+
 /* Replace `s` with a new search, and return the loss that stops this new Canary, or NULL. */
 static const char *find_stop(struct op_tick *t, struct loss_search *s)
 {
+    struct losses failed;
     const char *stop;
 
     losses_release(&s->found);
     *s = (struct loss_search){.t = t, .is_new = true};
     loss_search_run(s);
+    failed = failed_lists(&s->found);
     stop = losses_first_stop(&s->found);
+    if (stop == NULL && failed.count > 0)
+        stop = UNREAD_STOP;
+    losses_release(&failed);
     return stop != NULL && application_serves_alone(t) ? stop : NULL;
 }
 
@@ -265,10 +298,17 @@ int refuse_losses(struct op_tick *t, struct object_plan *plan)
     /* A Canary may stay stopped for weeks, so only one that would continue asks the server. */
     if (stop == NULL && finds_new_kinds(t->op))
         stop = find_stop(t, &s);
-    if (stop != NULL)
+    if (stop != NULL) {
+        struct losses failed = failed_lists(&s.found);
+
         code = plan_fail(plan, -EEXIST, "%s", stop);
-    else if (s.found.count > 0)
+        routes_report_losses(t, &failed);
+        losses_release(&failed);
+    } else if (s.awaits_list) {
+        code = plan_fail(plan, -EBUSY, "waiting for the lists of policies");
+    } else if (s.found.count > 0) {
         routes_report_losses(t, &s.found);
+    }
     losses_release(&s.found);
     return code;
 }

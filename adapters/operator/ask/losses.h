@@ -14,6 +14,7 @@ struct loss_search {
     struct op_tick *t;
     bool is_new;        /* the Canary has no primary yet */
     bool is_incomplete; /* a kind is not listed yet, so the next tick may find more */
+    bool awaits_list;   /* such a list is not overdue, so a new Canary waits without an alert */
     struct losses found;
 };
 
@@ -34,7 +35,10 @@ cJSON *cluster_list_optional(void *tick, const struct resource *kind, const char
 void loss_search_run(struct loss_search *s);
 /* Does the application serve without this Canary? Only then may a loss stop it. */
 bool application_serves_alone(struct op_tick *t);
-/* Fail `plan` with -EEXIST if a loss stops this new Canary. Otherwise report its losses. */
+/*
+ * Fail `plan` with -EEXIST if a loss or a failing list stops this new Canary, or with -EBUSY while a
+ * list may still come. Otherwise report its losses.
+ */
 int refuse_losses(struct op_tick *t, struct object_plan *plan);
 
 /* routed_condition.c: Store the losses of a new Canary in the condition Routed, and alert. */

@@ -42,6 +42,7 @@ struct feed {
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
     int64_t caught_up_ms; /* when it has delivered what it missed in a failure */
     int64_t absent_ms;    /* when the kind was last found absent */
+    int64_t unread_ms;    /* when it began to wait for its list, or to fail after that */
     struct cond changed;
     uint64_t task;
     struct neighbours *neighbours; /* see neighbours.c; NULL = nobody has searched yet */
@@ -123,6 +124,8 @@ void feed_look_again(struct feed *f);
 bool feed_is_usable(struct feed *f);
 /* May the changes that arrive now be old, because the watch is failing or has just recovered? */
 bool feed_may_lag(const struct feed *f);
+/* Has the kind been listed, and does its watch still work? */
+bool feed_is_current(const struct feed *f);
 /*
  * feed_object() hashes an object's kind, namespace and name. feed_place() returns the slot in which
  * the object's changes are counted.
