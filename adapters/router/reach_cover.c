@@ -133,7 +133,36 @@ static bool has_path(const cJSON *reach, const cJSON *rule)
     return wide != NULL;
 }
 
+/* Does an entry of the list in `reach` cover `text`, or does `text` cover such an entry? */
+static bool overlaps(const cJSON *reach, const char *list, text_covers *covers, const char *text)
+{
+    const cJSON *entry = first_of(reach, list);
+
+    while (entry && !covers(entry->valuestring, text) && !covers(text, entry->valuestring))
+        entry = entry->next;
+    return entry != nullptr;
+}
+
 /* ---- whole routes ---- */
+
+bool reach_shares_entrance(const cJSON *own, const cJSON *other)
+{
+    bool has_host = false, has_gateway = false, shares_gateway = false, shares_mesh = false;
+
+    if (first_of(own, "hosts") == nullptr || first_of(other, "hosts") == nullptr)
+        return true;
+    for (const cJSON *host = first_of(own, "hosts"); host != nullptr; host = host->next)
+        has_host |= overlaps(other, "hosts", host_covers, host->valuestring);
+    for (const cJSON *parent = first_of(own, "parents"); parent != nullptr; parent = parent->next) {
+        const bool is_mesh = parent_is_mesh(parent->valuestring);
+        const bool is_shared = overlaps(other, "parents", parent_covers, parent->valuestring);
+
+        has_gateway |= !is_mesh;
+        shares_gateway |= is_shared && !is_mesh;
+        shares_mesh |= is_shared && is_mesh;
+    }
+    return has_host && (has_gateway ? shares_gateway : shares_mesh);
+}
 
 /* One parent, host and rule of a route. The parent and the host are NULL in a kind of route that
  * has none. */

@@ -41,6 +41,11 @@ bool reach_repeats_part(const cJSON *own, const cJSON *other);
  * route `own` serves too?
  */
 bool reach_repeats_all(const cJSON *own, const cJSON *other);
+/*
+ * Does the route `other` serve a host of the Canary's route `own` at one of its gateways? The mesh
+ * counts only if `own` has no gateway. True if one of them has no hosts, as a delegate has none.
+ */
+bool reach_shares_entrance(const cJSON *own, const cJSON *other);
 /* Is the Canary's route `own` attached to a gateway that the route `other` is not attached to? */
 bool reach_adds_gateway(const cJSON *own, const cJSON *other);
 /* Can the Canary take the requests of `other` without serving a path on a new gateway or host? */

@@ -27,7 +27,8 @@ bool service_selects_labels(const cJSON *service, const cJSON *labels);
 bool takeover_target_serves(const cJSON *target);
 /*
  * Does the application serve without the Canary? That needs the target's pods, a Service that
- * selects them, and a route if the Canary's route is for a gateway.
+ * selects them, and a route for the Canary's host if that is at a gateway. A load balancer to which
+ * the Canary would add a port counts in any case, because an alert would not close that port.
  */
 bool takeover_serves_alone(const struct takeover *t);
 /* Is route `a` older than `b`? Of two with the same age, proxies prefer the first by name. */

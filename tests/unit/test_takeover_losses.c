@@ -263,6 +263,166 @@ START_TEST(a_missing_permission_is_named_but_a_missing_kind_is_not)
 }
 END_TEST
 
+/* ---- does the application serve without the Canary? ---- */
+
+/* A policy for all other pods would also select the primary. */
+#define LOSS                                                                                       \
+    OBJECT("networking.k8s.io/v1", "NetworkPolicy", "others",                                      \
+           "podSelector: {matchExpressions: [{key: app, operator: NotIn, values: [podinfo]}]}")
+#define OTHER_ROUTE(places) ISTIO("shop", places "http: [{" TO_APP "}]")
+#define MESH_REF "{group: '', kind: Service, name: podinfo}"
+#define MESH_ROUTE                                                                                 \
+    OBJECT("gateway.networking.k8s.io/v1", "HTTPRoute", "mesh",                                    \
+           "parentRefs: [" MESH_REF "], rules: [{backendRefs: [{name: podinfo, port: 80}]}]")
+
+/* clang-format off */
+static const struct serving {
+    bool serves;
+    const char *provider, *service, *routes;
+} servings[] = {
+    {true,  "istio", AT("public"), OTHER_ROUTE(AT("public") ", ")},
+    {true,  "istio", AT("public"), OTHER_ROUTE(AT("staff, public") ", ")},
+    {true,  "istio", AT("public"), OTHER_ROUTE("hosts: ['*.test'], gateways: [test/public], ")},
+    {true,  "istio", AT("public"), OTHER_ROUTE("")}, /* a delegate */
+    {true,  "istio", "", ""},
+    {false, "istio", AT("public"), ""},
+    {false, "istio", AT("public"), OTHER_ROUTE(AT("staff") ", ")},
+    {false, "istio", AT("public"), OTHER_ROUTE("hosts: [admin.test], gateways: [public], ")},
+    {false, "istio", AT("public, mesh"), OTHER_ROUTE("hosts: [podinfo], ")},
+    {true,  "gatewayapi:v1", AT_WEB, HTTP_ROUTE("shop", "/")},
+    {true,  "gatewayapi:v1", "gatewayRefs: [{name: web, sectionName: https}]", HTTP_ROUTE("shop", "/")},
+    {true,  "gatewayapi:v1", "gatewayRefs: [" MESH_REF "]", MESH_ROUTE},
+    {false, "gatewayapi:v1", "gatewayRefs: [{name: web}, " MESH_REF "]", MESH_ROUTE},
+    {false, "gatewayapi:v1", "hosts: [shop.test], gatewayRefs: [{name: edge}]", HTTP_ROUTE("shop", "/")},
+};
+/* clang-format on */
+
+START_TEST(only_a_route_for_the_canarys_host_and_gateway_serves)
+{
+    const struct serving *s = &servings[_i];
+
+    apply(LOSS "%s", s->routes);
+    canary(s->provider, s->service, "");
+    if (s->serves)
+        expect_stop("NetworkPolicy others.test");
+    else
+        run_until("Initialized");
+    ck_assert(opworld_events_hold(&w, "NetworkPolicy others.test"));
+}
+END_TEST
+
+START_TEST(declared_replicas_above_one_are_no_single_writer)
+{
+    opworld_patch(&w, DEPLOYMENT,
+                  "{\"spec\": {\"replicas\": 1, \"strategy\": {\"type\": \"Recreate\", "
+                  "\"rollingUpdate\": null}, \"template\": {\"spec\": {\"volumes\": [{\"name\": "
+                  "\"d\", \"persistentVolumeClaim\": {\"claimName\": \"data\"}}], \"containers\": "
+                  "[{\"name\": \"app\", \"image\": \"podinfo:1\", \"volumeMounts\": [{\"name\": "
+                  "\"d\", \"mountPath\": \"/data\"}]}]}}}}");
+    canary("kubernetes", "", "");
+    opworld_annotate(&w, "replicas", _i ? "4" : "1");
+    if (_i)
+        run_until("Initialized");
+    else
+        expect_stop("PersistentVolumeClaim data");
+}
+END_TEST
+
+/* ---- discovered ports ---- */
+
+/* clang-format off */
+static const struct opening {
+    bool stops;
+    const char *type, *ports, *provider, *service;
+} openings[] = {
+    {true,  "LoadBalancer", "", "kubernetes", ""},
+    {true,  "LoadBalancer", "", "istio", AT("public")}, /* no route serves yet */
+    {true,  "LoadBalancer", "{name: dns, port: 9901, protocol: UDP}", "kubernetes", ""},
+    {false, "LoadBalancer", "{name: admin, port: 9901}", "kubernetes", ""},
+    {false, "LoadBalancer", "{name: tls, port: 443, targetPort: 9901}", "kubernetes", ""},
+    {false, "LoadBalancer", "{name: tls, port: 443, targetPort: admin}", "kubernetes", ""},
+    {false, "NodePort", "", "kubernetes", ""},
+    {false, "ClusterIP", "", "kubernetes", ""},
+};
+/* clang-format on */
+
+static void discover_ports(const struct opening *o)
+{
+    char *service = build_join("portDiscovery: true, ", o->service);
+
+    deploy(1, HTTP(80) ", {name: admin, containerPort: 9901}");
+    apply(OBJECT("v1", "Service", "podinfo",
+                 "type: %s, selector: {app: podinfo}, ports: [{name: http, port: 80}, %s]"),
+          o->type, o->ports);
+    canary(o->provider, service, "");
+    free(service);
+}
+
+START_TEST(discovery_opens_no_port_of_a_load_balancer)
+{
+    discover_ports(&openings[_i]);
+    if (openings[_i].stops) {
+        expect_stop("portDiscovery opens port 9901");
+        opworld_patch(&w, CANARY, "{\"spec\": {\"service\": {\"portDiscovery\": null}}}");
+    }
+    run_until("Initialized");
+    ck_assert(has(&RESOURCE_SERVICE, "podinfo", "\"port\":9901,\"protocol\":\"TCP\"") !=
+              openings[_i].stops);
+}
+END_TEST
+
+START_TEST(an_installed_canary_keeps_its_discovered_ports)
+{
+    w.options.deviations = PROFILE_FLAGGER_1_44;
+    discover_ports(&openings[0]);
+    run_until("Initialized");
+    w.options.deviations = PROFILE_DEFAULT;
+    deploy(2, HTTP(80) ", {name: admin, containerPort: 9901}");
+    run_until("Succeeded");
+    ck_assert(has(&RESOURCE_SERVICE, "podinfo", "9901"));
+}
+END_TEST
+
+/* ---- lists that hang or fail; tests/swarm/takeover has their alerts ---- */
+
+START_TEST(a_list_that_hangs_holds_only_the_first_tick)
+{
+    const char *sum;
+
+    w.late_list = "/networkpolicies?limit";
+    w.late_ms = 60 * MINUTE;
+    canary("kubernetes", "", "");
+    expect_stop("cannot list all policies");
+    ck_assert_ptr_nonnull(strstr(shown(routed()), "networkpolicies.networking.k8s.io"));
+    sum = strstr(strbuf_str(&w.metrics), "coalmine_tick_seconds_sum ");
+    ck_assert_ptr_nonnull(sum);
+    ck_assert_double_lt(strtod(strchr(sum, ' '), nullptr), 35);
+    w.late_list = nullptr;
+    run_until("Initialized");
+    ck_assert_ptr_null(strstr(shown(routed()), "networkpolicies"));
+}
+END_TEST
+
+static void break_the_watch_and_end_the_stop(struct opworld *v)
+{
+    v->failing.at = 1;
+    v->failing.for_good = true;
+    strcpy(v->failing.path, "/apis/networking.k8s.io/v1/networkpolicies");
+    v->starting_until_ms = v->now_ms + 1000; /* drops all watches */
+    task_sleep(v->tasks, 20000);
+    opworld_patch(v, CANARY, "{\"spec\": {\"service\": {\"portDiscovery\": null}}}");
+}
+
+/* Another loss stops the Canary while the operator lists the policies. */
+START_TEST(a_new_canary_trusts_no_list_whose_watch_fails)
+{
+    discover_ports(&openings[0]);
+    w.later = break_the_watch_and_end_the_stop;
+    w.later_ms = MINUTE;
+    expect_stop("cannot list all policies");
+}
+END_TEST
+
 /* ---- kinds that the cluster lacks ---- */
 
 static void start_without_kinds(void)
@@ -458,6 +618,12 @@ static const struct test tests[] = {
     TEST_TIMES(an_ab_rule_stops_only_if_its_route_is_older, 2),
     TEST(a_late_policy_is_reported_at_rest_and_stops_no_release),
     TEST(a_canary_that_finds_a_primary_is_installed),
+    TEST_EACH(only_a_route_for_the_canarys_host_and_gateway_serves, servings),
+    TEST_TIMES(declared_replicas_above_one_are_no_single_writer, 2),
+    TEST_EACH(discovery_opens_no_port_of_a_load_balancer, openings),
+    TEST(an_installed_canary_keeps_its_discovered_ports),
+    TEST(a_list_that_hangs_holds_only_the_first_tick),
+    TEST(a_new_canary_trusts_no_list_whose_watch_fails),
     GROUP("permissions", .teardown = teardown),
     TEST(a_missing_permission_is_named_but_a_missing_kind_is_not),
     GROUP("missing kinds", .setup = start_without_kinds, .teardown = teardown),
