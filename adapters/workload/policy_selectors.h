@@ -73,7 +73,9 @@ void policy_walk(const struct policy_kind *kind, const cJSON *policy, policy_vis
 
 /* Build a label selector for the namespaces in which `at` selects pods. The caller frees it. */
 cJSON *policy_place_namespaces(const struct policy_place *at);
-/* List the names that such a selector asks for, or "" if it names none. The caller frees it. */
+/* List the terms about namespaces in Cilium's selector as expressions. The caller frees them. */
+cJSON *policy_cilium_namespaces(const cJSON *selector);
+/* List the names that a selector of namespaces asks for, or "". The caller frees it. */
 cJSON *policy_namespace_names(const cJSON *namespaces);
 /* List each term of the selector that has values, as {key, value, negated}. The caller frees it. */
 cJSON *policy_selector_values(const cJSON *selector);

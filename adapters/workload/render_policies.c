@@ -5,7 +5,7 @@
 #include "adapters/base/object.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/labels.h"
-#include "adapters/workload/policies.h"
+#include "adapters/workload/network_plugins.h"
 #include "adapters/workload/render.h"
 
 struct files {
@@ -39,6 +39,17 @@ static void find(void *self, const struct resource *r, const char *ns, const cha
 {
     (void)value;
     add_all(self, r, strcmp(label, POLICY_KEY_ALL) == 0 ? ns : NULL, found);
+}
+
+static cJSON *list_plugin_policies(void *self, const struct resource *r, const char *ns)
+{
+    cJSON *found = build_object(nullptr);
+
+    add_all(self, r, ns, found);
+    if (found->child != nullptr)
+        return found;
+    json_free(found);
+    return nullptr;
 }
 
 static bool has_primary(void *self, const char *ns, const char *label, const char *value,
@@ -147,6 +158,7 @@ void render_policies(const struct canary *canary, const cJSON *object,
         append_writes(&plan.access, list);
         append_writes(&plan.others, list);
         losses_add_all(losses, &plan.losses);
+        plugin_policies_find_losses(&q, list_plugin_policies, &files, losses);
         json_free(adopt_scaler(object, objects, losses));
         policy_plan_release(&plan);
     }
