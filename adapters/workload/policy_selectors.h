@@ -44,8 +44,6 @@ const struct policy_kind *policy_kind_named(const char *api_version, const char 
 const char *policy_namespace(const cJSON *policy);
 /* Is this DestinationRule in Istio's root namespace, and exported to all others? */
 bool policy_is_mesh_wide(const cJSON *rule);
-/* Has a deploy tool applied the object? A copy then becomes the user's, who has chosen its name. */
-bool policy_is_deployed(const cJSON *policy);
 /* Return the target for which the operator has made this copy, or NULL if it is the user's. */
 const char *policy_copied_for(const cJSON *policy);
 
