@@ -58,6 +58,7 @@ struct policy_request {
     /* The primary's pods have the labels of the last plan, so no promotion has left a policy. */
     bool primary_is_unchanged;
     const char *target; /* its name */
+    const char *apex;            /* the Canary's Service; NULL for a worker */
     const char *service;         /* that the routes bypass, for its DestinationRule; or NULL */
     const cJSON *traffic_policy; /* the Canary's own, which replaces that rule's; or NULL */
     int64_t replicas;            /* of the primary, or of the target before that exists */

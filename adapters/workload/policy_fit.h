@@ -76,6 +76,9 @@ cJSON *policy_copy_begin(const struct policy_kind *kind, const cJSON *source,
  */
 cJSON *policy_copy_for_primary(const struct policy_kind *kind, const cJSON *source,
                                const struct policy_request *q);
+/* Build the copy of a policy for q->apex, which names the Services of both sides instead. */
+cJSON *policy_copy_for_services(const struct policy_kind *kind, const cJSON *source,
+                                const struct policy_request *q);
 /*
  * Add the rule of `missed` to a policy from policy_copy_begin(), with the primary as its only peer.
  * That policy gets the same subject, so it isolates no further pods.

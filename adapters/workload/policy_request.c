@@ -38,6 +38,7 @@ void policy_request_init(struct policy_request *q, const struct canary *canary, 
         .pods = policy_pods_of(spec->ns, target, primary),
         .is_new = primary == NULL,
         .target = spec->target_name,
+        .apex = spec->is_worker ? nullptr : canary->objects.apex,
         .service = policy_provider_needs_rules(spec->provider) ? canary->objects.apex : NULL,
         .traffic_policy = is_istio ? canary->objects.service.traffic_policy : NULL,
         .replicas = json_int(json_get(primary ? primary : target, "spec"), "replicas", 1)};

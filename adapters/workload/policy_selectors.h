@@ -90,10 +90,16 @@ void policy_selector_replace(const struct policy_kind *kind, cJSON *selector, co
 /* Does the selector have a term about another label of pods than `key`? */
 bool policy_selector_has_others(const cJSON *selector, const char *key);
 
+/*
+ * List the names of the Services to which one of Istio's policies attaches, for a waypoint. Istio
+ * looks for them in the policy's namespace. The caller frees the list.
+ */
+cJSON *policy_services(const struct policy_kind *kind, const cJSON *policy);
+
 /* ---- keys, by which an index finds the policies that may concern a Canary ---- */
 
 #define POLICY_KEY_ALL "*"       /* as a label: every policy of the user's in that namespace */
-#define POLICY_KEY_HOST "*host"  /* as a label: a DestinationRule for the Service `value` */
+#define POLICY_KEY_HOST "*host"  /* as a label: a policy or DestinationRule for the Service `value` */
 #define POLICY_KEY_SCALES "*hpa" /* as a label: an autoscaler of the Deployment `value` */
 #define POLICY_KEY_PODS "*pods"  /* as a label: the workload `value`, and its primary */
 
