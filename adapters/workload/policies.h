@@ -112,6 +112,11 @@ bool hpa_scales(const cJSON *hpa, const char *deployment);
  */
 const char *unnamed_scaler_choose(const cJSON *hpas, const char *target, int64_t primary_pods,
                                   struct losses *losses);
+/*
+ * Add the HPA that KEDA will make for each of the user's `scaled_objects` that scales the primary.
+ * KEDA cannot make it before the primary exists.
+ */
+void unnamed_scaler_expect_keda(cJSON *hpas, const cJSON *scaled_objects, const char *target);
 /* Copy a Canary, and give it this HPA as its autoscalerRef. */
 cJSON *canary_with_scaler(const cJSON *canary, const char *hpa);
 

@@ -111,7 +111,7 @@ char *policy_key(const char *ns, const char *label, const char *value);
 typedef void policy_on_key(void *ctx, const char *ns, const char *label, const char *value);
 /*
  * Call `on_key` for each label value that a policy names. A copy also has the label
- * POLICY_COPY_ANNOTATION. `object` may be an HPA too, a target or a primary.
+ * POLICY_COPY_ANNOTATION. `object` may be an autoscaler too, a target or a primary.
  */
 void policy_keys(const struct resource *r, const cJSON *object, policy_on_key *on_key, void *ctx);
 /* Hash the labels of pods, in any order. Never returns 0. */

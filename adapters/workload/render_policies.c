@@ -93,15 +93,19 @@ static cJSON *adopt_scaler(const cJSON *object, const struct given_objects *obje
 {
     const struct files files = {objects, policy_namespace(object), NULL};
     const char *target = json_text(json_at(object, "spec", "targetRef", NULL), "name");
-    cJSON *hpas = build_object(NULL);
+    cJSON *hpas = build_object(NULL), *scaled = build_object(NULL);
     cJSON *canary = NULL;
     const char *name;
 
-    if (canary_may_adopt_scaler(object))
+    if (canary_may_adopt_scaler(object)) {
         add_all(&files, &RESOURCE_HPA, files.ns, hpas);
+        add_all(&files, &RESOURCE_SCALED_OBJECT, files.ns, scaled);
+        unnamed_scaler_expect_keda(hpas, scaled, target);
+    }
     name = unnamed_scaler_choose(hpas, target, 0, losses);
     if (name != NULL)
         canary = canary_with_scaler(object, name);
+    json_free(scaled);
     json_free(hpas);
     return canary;
 }

@@ -100,6 +100,22 @@ const char *unnamed_scaler_choose(const cJSON *hpas, const char *target, int64_t
     return NULL;
 }
 
+void unnamed_scaler_expect_keda(cJSON *hpas, const cJSON *scaled_objects, const char *target)
+{
+    char *primary = build_join(target, PRIMARY_SUFFIX);
+
+    for (const cJSON *scaled = scaled_objects->child; scaled != nullptr; scaled = scaled->next) {
+        char *name = build_join("keda-hpa-", object_name(scaled));
+
+        if (hpa_scales(scaled, primary) && !object_has_canary(scaled))
+            build_set(hpas, name,
+                      build_object("metadata", build_object("name", build_str(name), nullptr),
+                                   "spec", build_copy(json_get(scaled, "spec")), nullptr));
+        free(name);
+    }
+    free(primary);
+}
+
 cJSON *canary_with_scaler(const cJSON *canary, const char *hpa)
 {
     cJSON *copy = build_own(build_copy(canary));

@@ -328,6 +328,25 @@ START_TEST(declared_replicas_above_one_are_no_single_writer)
 }
 END_TEST
 
+/* Bit 0: the primary has a ScaledObject. Bit 1: the target's HPA is KEDA's, and would stop. */
+START_TEST(a_scaled_object_for_the_primary_counts_like_its_hpa)
+{
+    apply(OBJECT("autoscaling/v2", "HorizontalPodAutoscaler", "pods",
+                 "maxReplicas: 9, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: "
+                 "podinfo}%s"),
+          _i & 2 ? ", metrics: [{type: External, external: {metric: {name: s0}, target: {type: "
+                   "Value, value: '1'}}}]"
+                 : "");
+    apply(OBJECT("keda.sh/v1alpha1", "ScaledObject", "podinfo-primary",
+                 "scaleTargetRef: {name: %s}, triggers: []"),
+          _i & 1 ? "podinfo-primary" : "other-primary");
+    canary("kubernetes", "", "");
+    run_until(_i == 2 ? "Initializing" : "Initialized");
+    ck_assert((get(&RESOURCE_HPA, "pods-primary") != nullptr) == (_i == 0));
+    ck_assert(opworld_events_hold(&w, "but not its primary") == (_i == 2));
+}
+END_TEST
+
 /* ---- discovered ports ---- */
 
 /* clang-format off */
@@ -620,6 +639,7 @@ static const struct test tests[] = {
     TEST(a_canary_that_finds_a_primary_is_installed),
     TEST_EACH(only_a_route_for_the_canarys_host_and_gateway_serves, servings),
     TEST_TIMES(declared_replicas_above_one_are_no_single_writer, 2),
+    TEST_TIMES(a_scaled_object_for_the_primary_counts_like_its_hpa, 4),
     TEST_EACH(discovery_opens_no_port_of_a_load_balancer, openings),
     TEST(an_installed_canary_keeps_its_discovered_ports),
     TEST(a_list_that_hangs_holds_only_the_first_tick),

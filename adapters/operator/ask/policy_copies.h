@@ -44,6 +44,8 @@ struct policy_search {
 };
 /* Returns false if the Canary's pods are unknown. Call policy_search_release() in any case. */
 bool policy_search_begin(struct op_tick *t, struct policy_search *s);
+/* Add the HPAs that KEDA will make for the primary to `hpas`, unless that is empty or NULL. */
+void policy_search_keda(struct op_tick *t, cJSON *hpas);
 /* Add the reason why the primary lacks its target's autoscaler, if it does. */
 void policy_search_scalers(struct policy_search *s, struct losses *losses);
 void policy_search_release(struct policy_search *s);

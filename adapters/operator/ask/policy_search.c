@@ -176,6 +176,21 @@ bool policy_search_begin(struct op_tick *t, struct policy_search *s)
     return s->target != NULL && m->label != NULL && *m->label != '\0';
 }
 
+void policy_search_keda(struct op_tick *t, cJSON *hpas)
+{
+    struct loss_search lists = {.t = t};
+    cJSON *scaled;
+
+    if (build_members(hpas) == nullptr)
+        return;
+    scaled = build_object(nullptr);
+    find_in(t, loss_search_feed(&lists, &RESOURCE_SCALED_OBJECT), t->job->ns, POLICY_KEY_SCALES,
+            t->spec->target_name, scaled);
+    unnamed_scaler_expect_keda(hpas, scaled, t->spec->target_name);
+    json_free(scaled);
+    losses_release(&lists.found);
+}
+
 void policy_search_scalers(struct policy_search *s, struct losses *losses)
 {
     const char *target = s->t->spec->target_name;
@@ -183,8 +198,10 @@ void policy_search_scalers(struct policy_search *s, struct losses *losses)
 
     if (s->feeds[POLICY_KIND_COUNT] != NULL)
         find(s, &RESOURCE_HPA, s->t->job->ns, POLICY_KEY_SCALES, target, hpas);
-    if (!s->t->spec->has_autoscaler)
+    if (!s->t->spec->has_autoscaler) {
+        policy_search_keda(s->t, hpas);
         (void)unnamed_scaler_choose(hpas, target, s->t->job->ask->hpas.primary_pods, losses);
+    }
     else if (s->t->job->ask->hpas.is_refused)
         losses_add(losses, LOSS_ALERTS, SCALER_REASON,
                    "the primary has no autoscaler, because the copy of %s %s is refused: allow it "

@@ -13,7 +13,7 @@
 bool has_policy_keys(const struct resource *r)
 {
     return r == &RESOURCE_DEPLOYMENT || r == &RESOURCE_DAEMONSET || r == &RESOURCE_HPA ||
-           policy_kind_of(r) != NULL;
+           r == &RESOURCE_SCALED_OBJECT || policy_kind_of(r) != NULL;
 }
 
 static uint16_t place_of(uint64_t key)
