@@ -52,6 +52,26 @@ test_a_single_writer_is_reported_and_not_rendered() {
     exits 0 "$coalmine" check ./*.yaml && does_not_say CM718
     exits 0 "$coalmine" render ./*.yaml
 }
+test_a_calico_policy_that_misses_the_primary_is_not_rendered() {
+    application && canary istio
+    object projectcalico.org/v3 NetworkPolicy callers "selector: \"app == 'web'\"" >policy.yaml
+    exits 1 "$coalmine" render ./*.yaml && says "Calico's NetworkPolicy callers.test selects app=web but not web-primary"
+    object projectcalico.org/v3 NetworkPolicy callers "selector: \"app in {'web', 'web-primary'}\"" >policy.yaml
+    exits 0 "$coalmine" render ./*.yaml
+}
+test_a_waypoints_policy_is_copied_for_a_new_primary() {
+    application && canary istio
+    object security.istio.io/v1 AuthorizationPolicy paths "targetRefs: [{kind: Service, group: '', name: web}]" >policy.yaml
+    exits 0 "$coalmine" render ./*.yaml && says 'name: paths-web-primary'
+    finds ''
+    profile=flagger-1.44 finds CM720
+}
+test_a_discovered_port_of_a_load_balancer_is_not_rendered() {
+    application 'name: http' 'ports: [{name: http, containerPort: 80}, {name: admin, containerPort: 9901}]' && canary istio 'portDiscovery: true'
+    sed -i 's/selector: {app: web}, ports/type: LoadBalancer, &/' app.yaml
+    exits 1 "$coalmine" render ./*.yaml && says 'portDiscovery opens port 9901'
+    finds CM746
+}
 test_the_scheme_of_a_traefik_service_is_kept() {
     application 'name: https, appProtocol: grpc' && canary traefik 'portName: https'
     exits 0 "$coalmine" check ./*.yaml && says CM633
