@@ -28,7 +28,7 @@ void secrets_free(struct secrets *s);
  */
 struct secrets *secrets_of_namespace(struct secrets *all, const char *ns, struct arena *arena);
 
-/* A value as a Secret holds it, base64, into the arena; NULL when memory is out. */
+/* Decode a Secret's value from base64, without its trailing line break. NULL when memory is out. */
 char *secret_decode(struct arena *arena, const char *in);
 
 /* Values shorter than six bytes are no secrets: taking them out would tear words apart. */

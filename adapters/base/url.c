@@ -17,6 +17,71 @@ const char *url_after_scheme(const char *text)
     return mark ? mark + strlen("://") : NULL;
 }
 
+/* Return the last @ in [from, to), or NULL. */
+static const char *last_at_sign(const char *from, const char *to)
+{
+    while (to > from && to[-1] != '@')
+        to--;
+    return to > from ? to - 1 : nullptr;
+}
+
+/* Return the first character in [from, to) that is in `set`, or `to`. */
+static const char *first_of(const char *from, const char *to, const char *set)
+{
+    while (from < to && !is_in_set(*from, set))
+        from++;
+    return from;
+}
+
+/* Is [from, to) a host with a number as its port, or with no port? */
+static bool is_host_and_port(const char *from, const char *to)
+{
+    const char *port = first_of(from < to && *from == '[' ? first_of(from, to, "]") : from, to, ":");
+
+    for (const char *c = port + (port < to); c < to; c++)
+        if (!is_digit(*c))
+            return false;
+    return to - port != 1;
+}
+
+/* Find the @ that ends the credentials of an address whose scheme ends at `from`, or NULL. */
+static const char *end_of_credentials(const char *from, const char *end)
+{
+    const char *rest = first_of(from, end, "/?#\\"), *own = last_at_sign(from, rest), *later;
+    const bool has_colon = first_of(from, rest, ":") < rest;
+
+    if (rest == from || rest == end || !is_host_and_port(own ? own + 1 : from, rest) ||
+        is_in_set(*rest, "#\\") || (has_colon && *rest == '?'))
+        return last_at_sign(from, end);
+    /* This looks like an ordinary address. Its query may hold an @, and so may a path as /@scope. */
+    later = has_colon ? last_at_sign(rest, first_of(rest, end, "?#")) : nullptr;
+    return later && later[-1] != '/' ? later : own;
+}
+
+struct url_credentials url_find_credentials(const char *url, size_t len)
+{
+    const char *end = url + len, *colon = first_of(url, end, ":");
+    const bool has_scheme = end - colon >= 3 && colon[1] == '/' && colon[2] == '/';
+    struct url_credentials c = {.user = has_scheme ? colon + 3 : url};
+
+    c.at = has_scheme ? nullptr : last_at_sign(colon, end);
+    if (c.at == nullptr)
+        c.at = end_of_credentials(c.user, end);
+    if (c.at) {
+        colon = first_of(c.user, c.at, ":");
+        c.secret = colon < c.at ? colon + 1 : c.user;
+    }
+    return c;
+}
+
+const char *url_redact(struct arena *arena, const char *url)
+{
+    const struct url_credentials c = url_find_credentials(url, strlen(url));
+
+    url = c.at ? arena_printf(arena, "%.*sxxxxx%s", (int)(c.secret - url), url, c.at) : url;
+    return url ? url : "";
+}
+
 /* `invalid URL escape "%zz"` for the first bad escape of `s`, or NULL. */
 static const char *find_bad_escape(struct arena *arena, const char *s, size_t len)
 {
@@ -233,28 +298,43 @@ static const char *parse(struct arena *arena, const char *text, struct url *u)
     return u->path ? NULL : "out of memory";
 }
 
-int url_parse(struct arena *arena, const char *text, struct url *ret_url, const char **reterr)
+/* Parse a URL with its fragment. Returns NULL, or the fault and in *ret_quoted what Go quotes. */
+static const char *parse_whole(struct arena *arena, const char *text, struct url *ret_url,
+                               const char **ret_quoted)
 {
     const char *hash = strchr(text, '#'), *bad;
-    char *plain = arena_strndup(arena, text, hash ? (size_t)(hash - text) : strlen(text));
-    struct strbuf b = STRBUF_INIT;
 
     *ret_url = (struct url){.scheme = "", .host = "", .path = ""};
-    if (!plain) {
+    *ret_quoted = arena_strndup(arena, text, hash ? (size_t)(hash - text) : strlen(text));
+    if (*ret_quoted == nullptr)
+        return "out of memory";
+    bad = parse(arena, *ret_quoted, ret_url);
+    if (bad || !hash)
+        return bad;
+    *ret_quoted = text;
+    ret_url->fragment = arena_strdup(arena, hash + 1);
+    return find_bad_escape(arena, hash + 1, strlen(hash + 1));
+}
+
+int url_parse(struct arena *arena, const char *text, struct url *ret_url, const char **reterr)
+{
+    const char *quoted, *bad = parse_whole(arena, text, ret_url, &quoted);
+    struct strbuf b = STRBUF_INIT;
+
+    if (!bad)
+        return 0;
+    if (quoted && url_find_credentials(text, strlen(text)).at) {
+        /* Both the URL and its fault may quote the password, so describe the URL without it. */
+        bad = parse_whole(arena, url_redact(arena, text), &(struct url){}, &quoted);
+        bad = bad ? bad : "invalid password or port; percent-encode special characters";
+    }
+    if (!quoted) {
         *reterr = "out of memory";
         return -ENOMEM;
     }
-    bad = parse(arena, plain, ret_url);
-    if (!bad && hash) {
-        ret_url->fragment = arena_strdup(arena, hash + 1);
-        bad = find_bad_escape(arena, hash + 1, strlen(hash + 1));
-        plain = bad ? arena_strdup(arena, text) : plain;
-    }
-    if (!bad)
-        return 0;
     ret_url->fault = bad;
     strbuf_adds(&b, "parse ");
-    go_quote(&b, plain ? plain : "", plain ? strlen(plain) : 0);
+    go_quote(&b, quoted, strlen(quoted));
     strbuf_addf(&b, ": %s", bad);
     *reterr = arena_strdup(arena, strbuf_str(&b));
     strbuf_release(&b);
@@ -297,6 +377,8 @@ const char *url_string(struct arena *arena, const struct url *u, bool redact)
     }
     out = b.failed ? NULL : arena_strdup(arena, strbuf_str(&b));
     strbuf_release(&b);
+    if (out && redact && !*u->host) /* without its slashes, a password looks like a path */
+        return url_redact(arena, out);
     return out ? out : "";
 }
 

@@ -29,7 +29,25 @@ struct url {
  * refuse, such as commands and addresses with placeholders.
  */
 const char *url_after_scheme(const char *text);
-/* Returns 0, or -EINVAL with *reterr: `parse "%zz": invalid URL escape "%zz"`; -ENOMEM. */
+
+/* What its author may have meant as the credentials of an address. */
+struct url_credentials {
+    const char *user;   /* where they begin */
+    const char *secret; /* after the user's colon; without one, the user may be a token */
+    const char *at;     /* the @ that ends them; NULL = the address has none */
+};
+/*
+ * Find the credentials in the `len` bytes of an address, which may be malformed or lack its scheme.
+ * A password may hold an unescaped /, ? or #, so they may reach beyond what a parser calls the host.
+ */
+[[nodiscard]] struct url_credentials url_find_credentials(const char *url, size_t len);
+/* Return an address for a message, with xxxxx for the secret of url_find_credentials(). */
+[[nodiscard]] const char *url_redact(struct arena *arena, const char *url);
+
+/*
+ * Returns 0, or -EINVAL with *reterr: `parse "%zz": invalid URL escape "%zz"`; -ENOMEM. The error
+ * quotes no part of a password.
+ */
 int url_parse(struct arena *arena, const char *text, struct url *ret_url, const char **reterr);
 /* The URL as Go prints it; with `redact`, a password shows as xxxxx. */
 const char *url_string(struct arena *arena, const struct url *u, bool redact);

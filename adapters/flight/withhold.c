@@ -51,9 +51,9 @@ void withhold_routing_tokens(cJSON *canary)
  */
 static void withhold_url(cJSON *url)
 {
-    const char *text = url->valuestring, *after = url_after_scheme(text);
-    const char *host = after ? after : "", *path = host + strcspn(host, "/?#\\");
-    const bool is_gate = strcmp(path, GATE_PATH) == 0;
+    const char *text = url->valuestring, *host = url_find_credentials(text, strlen(text)).user;
+    const char *path = host + strcspn(host, "/?#\\");
+    const bool is_gate = host > text && strcmp(path, GATE_PATH) == 0;
     struct strbuf plain = STRBUF_INIT, shown = STRBUF_INIT;
 
     url_text_add(&plain, text, is_gate ? (size_t)(path - text) : strlen(text));

@@ -5,36 +5,23 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
-
-/* Digits after the last colon, or no colon at all but those of an IPv6 address. */
-static bool port_is_good(const char *host, size_t len)
-{
-    size_t digits = 0;
-
-    while (digits < len && is_between(host[len - 1 - digits], '0', '9'))
-        digits++;
-    return memchr(host, ':', len) == NULL || host[0] == '[' || host[len - 1 - digits] == ':';
-}
+#include "adapters/base/url.h"
 
 void url_text_add(struct strbuf *out, const char *url, size_t len)
 {
-    const char *end = url + len, *host = url, *at, *rest;
+    const struct url_credentials c = url_find_credentials(url, len);
+    const char *end = url + len, *at = c.at ? c.at + 1 : c.user, *rest;
     bool odd;
 
-    while (host + 3 <= end && memcmp(host, "://", 3) != 0)
-        host++;
-    if (host + 3 > end) {
+    if (c.user == url) { /* it has no scheme */
         strbuf_adds(out, "(hidden)");
         return;
     }
-    host += 3;
-    strbuf_add(out, url, (size_t)(host - url));
-    for (rest = host; rest < end && strchr("/?#\\", *rest) == NULL; rest++)
-        ;
-    for (at = rest; at > host && at[-1] != '@'; at--)
+    strbuf_add(out, url, (size_t)(c.user - url));
+    for (rest = c.user; rest < end && strchr("/?#\\", *rest) == NULL; rest++)
         ;
     /* `name:pass/word@host`: what looks like a host is a part of the password */
-    odd = !port_is_good(at, (size_t)(rest - at)) && memchr(rest, '@', (size_t)(end - rest));
+    odd = at > rest;
     if (!odd)
         strbuf_add(out, at, (size_t)(rest - at));
     if (odd || end - rest > 1)

@@ -208,7 +208,9 @@ struct remote *remote_ngrinder(const struct payload *p, struct arena *arena, con
     if (!server || !clone || !user || !password)
         return refuse(r, arena, "server, clone, username and passwd are required metadata", reterr);
     if (url_parse(r->arena, server, &u, &why) != 0)
-        return refuse(r, arena, arena_printf(arena, "invalid url: %s: %s", server, why), reterr);
+        return refuse(r, arena,
+                      arena_printf(arena, "invalid url: %s: %s", url_redact(arena, server), why),
+                      reterr);
     if (!num_parse_int(clone, strlen(clone), &number))
         return refuse(r, arena, arena_printf(arena, "metadata clone must be integer: %s", clone),
                       reterr);

@@ -45,6 +45,8 @@ static const struct {
     {URL("http://made-up:made-up/made-up@tests/"), "http://"},
     {URL("made-up"), "(hidden)"},
     {URL("http://tester.ops:80/gate/check"), "\"http://tester.ops:80/gate/check\""},
+    {URL("any:made-up-with://in-it@tester.ops/gate/check"), "\"(hidden)\""},
+    {URL("http://any:made#up@tester.ops/gate/check"), "\"http://...\""},
     {URL("http://any:made-up@tester.ops/gate/check"), "\"http://hidden@tester.ops/gate/check\""},
     {URL("http://tester.ops/gate/check?key=made-up"), "\"http://tester.ops/...\""},
     {CONDITION("Held", "Gate", "made-up"), "(hidden)"},

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/url.h"
 #include "adapters/metrics/providers/provider.h"
 #include "tools/args/offered_commands.h"
 
@@ -89,6 +90,7 @@ void operator_check_metrics(const struct controller *op, const struct operator_o
         .login = &o->metrics_login, .environment = o->environment, .secrets = secrets_new()};
     const char *why = "out of memory";
     const struct metric_provider *server = arena ? server_open(&access, &spec, arena, &why) : NULL;
+    const char *address = arena ? url_redact(arena, o->metrics_server) : "";
     struct strbuf clean = STRBUF_INIT;
 
     if (server)
@@ -101,9 +103,9 @@ void operator_check_metrics(const struct controller *op, const struct operator_o
         say(op, LEVEL_WARN,
             build_text("Metrics server %s unreachable: %s; built-in metrics fail until "
                        "--metrics-server answers",
-                       o->metrics_server, why));
+                       address, why));
     else
-        say(op, LEVEL_INFO, build_text("Connected to metrics server %s", o->metrics_server));
+        say(op, LEVEL_INFO, build_text("Connected to metrics server %s", address));
     strbuf_release(&clean);
     secrets_free(access.secrets);
     arena_free(arena);
