@@ -481,7 +481,7 @@ START_TEST(only_so_many_ticks_run_at_once)
     WAIT_UNTIL(mock_heard("/hang") >= limit);
     live_sleep(500);
     /* A query that times out makes room for the next tick. */
-    ck_assert(mock_heard("/hang") == limit || mono_ms() - began_ms >= 5000);
+    ck_assert(mock_heard("/hang") == limit || mono_ms() - began_ms >= 15000);
 }
 END_TEST
 

@@ -23,7 +23,7 @@
 #include "adapters/metrics/providers/tokens.h"
 #include "engine/deviation.h"
 
-#define METRIC_TIMEOUT_MS 5000
+#define METRIC_TIMEOUT_MS 15000 /* with more, a hung store delays other metrics' rollbacks */
 #define METRIC_BODY_MAX (4u * 1024u * 1024u)
 
 struct kube_client;
