@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A real Prometheus scrapes a real operator and its standby replica, with the labels of the chart's Prometheus.
+# A real Prometheus scrapes a real operator and its standby replica, with the configuration of the chart's Prometheus.
 # The operator takes one release to its end, rolls another back and holds a third: every query
 # of the dashboards and of the alerts then has data, the alerts fire for what went wrong and for nothing else, and docs/operations/monitoring.md lists every series.
 #   HOLD=1   goes on until it is interrupted, to try queries by hand
@@ -80,8 +80,9 @@ start_operator() { # POD: adds its target to $targets, and leaves its address in
     until_true grep -q '^listening on port' "$dir/$1.log" || die "the operator $1 does not start"
     address=127.0.0.1:$(sed -n 's/^listening on port //p' "$dir/$1.log")
     # Each pod has a template hash of its own, as during an upgrade.
-    targets+="{targets: ['$address'], labels: {kubernetes_namespace: coalmine-system, kubernetes_pod_name: $1, pod_template_hash: $1,
-        app_kubernetes_io_name: coalmine, app_kubernetes_io_instance: coalmine}}, "
+    local pod=__meta_kubernetes_pod
+    targets+="{targets: ['$address'], labels: {__meta_kubernetes_namespace: coalmine-system, ${pod}_name: $1, ${pod}_label_pod_template_hash: $1, \
+${pod}_annotation_prometheus_io_scrape: 'true', ${pod}_label_app_kubernetes_io_name: coalmine, ${pod}_label_app_kubernetes_io_instance: coalmine}}, "
 }
 phases() { [ "$(curl -sf --noproxy '*' "$api/apis/flagger.app/v1beta1/namespaces/default/canaries" | jq -r '[.items[].status.phase] | join(" ")')" = "$1" ]; }
 targets=
@@ -89,11 +90,10 @@ start_operator leader
 operator=$address
 until_true phases "Initialized Initialized Initialized" || die "the Canaries were not taken up"
 start_operator standby
-cat >"$dir/prometheus.yaml" <<P
-global: {scrape_interval: 1s, evaluation_interval: 1s}
-rule_files: ["$PWD/$files/files/alerts.yaml"]
-scrape_configs: [{job_name: kubernetes-pods, static_configs: [$targets]}]
-P
+# Keep the job for pods, without the lines that the chart leaves out for Prometheus 2.
+sed -E -e '/^- job_name: envoy/,$d; /fallback_scrape_protocol|keep_dropped_targets/d' -e "s|kubernetes_sd_configs:.*|static_configs: [$targets]|" \
+    -e 's/scrape_interval: .*/scrape_interval: 1s\n  evaluation_interval: 1s/' "$files/files/prometheus.yml" >"$dir/prometheus.yaml"
+echo "rule_files: ['$PWD/$files/files/alerts.yaml']" >>"$dir/prometheus.yaml"
 promtool check config "$dir/prometheus.yaml" >"$dir/promtool" 2>&1 || die "promtool: $(cat "$dir/promtool")"
 prometheus --config.file "$dir/prometheus.yaml" --storage.tsdb.path "$dir/tsdb" --web.listen-address "127.0.0.1:$port" >"$dir/prometheus.log" 2>&1 &
 pids+=($!)

@@ -3,7 +3,7 @@
 {{- $config := .Files.Get "files/prometheus.yml" }}
 {{- if not (regexMatch ":(latest|v?[3-9]([.@-]|$))" .Values.prometheus.image) }}
 {{- /* The image may be Prometheus 2, which would not start. */}}
-{{- $config = regexReplaceAll " *fallback_scrape_protocol:.*\n" $config "" }}
+{{- $config = regexReplaceAll " *(fallback_scrape_protocol|keep_dropped_targets):.*\n" $config "" }}
 {{- end }}
 {{- if not .Values.prometheus.scrapeKubelets }}
 {{- /* That job is the last. */}}

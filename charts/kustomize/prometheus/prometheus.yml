@@ -1,6 +1,7 @@
 # Scrapes every pod with the annotation prometheus.io/scrape: "true", the Envoys of App Mesh and Contour, and the kubelets' figures
 # about containers. The checks that Canaries have by default find their series under these labels.
 global:
+  keep_dropped_targets: 1 # or /api/v1/targets shows the annotations of all other pods; Prometheus 2.42 rejects this line
   scrape_interval: 5s
 scrape_configs:
 - job_name: kubernetes-pods
@@ -21,6 +22,10 @@ scrape_configs:
   - {action: labeldrop, regex: coalmine_dev_.+}
   - {action: replace, source_labels: [__meta_kubernetes_namespace], target_label: kubernetes_namespace}
   - {action: replace, source_labels: [__meta_kubernetes_pod_name], target_label: kubernetes_pod_name}
+  # Only series that lack `namespace` and `pod` get them. Target labels would rename those of ingress-nginx and of the operator.
+  metric_relabel_configs:
+  - {action: replace, source_labels: [namespace, kubernetes_namespace], regex: ";(.+)", target_label: namespace}
+  - {action: replace, source_labels: [pod, kubernetes_pod_name], regex: ";(.+)", target_label: pod}
 
 - job_name: envoy
   metrics_path: /stats/prometheus
@@ -41,6 +46,8 @@ scrape_configs:
   metric_relabel_configs:
   # Only what is counted for each cluster is asked for; the rest of Envoy's series are many.
   - {action: keep, source_labels: [__name__], regex: "envoy_cluster_(upstream_rq|upstream_cx|membership).*"}
+  - {action: replace, source_labels: [namespace, kubernetes_namespace], regex: ";(.+)", target_label: namespace}
+  - {action: replace, source_labels: [pod, kubernetes_pod_name], regex: ";(.+)", target_label: pod}
 
 - job_name: kubernetes-cadvisor
   scheme: https
