@@ -118,6 +118,20 @@ START_TEST(a_count_of_nothing_is_zero)
 }
 END_TEST
 
+START_TEST(a_count_of_nothing_is_of_the_last_interval)
+{
+    const struct metric_provider_spec spec = with_secrets("influxdb");
+    const char *why;
+    struct metric_answer a;
+
+    will_say(200, "\r\n");
+    metric_provider_query(metric_provider_new(arena, &spec, &why), http, &still,
+                          "from(bucket: \"b\") |> sum()", arena, &a);
+    ck_assert_int_eq(a.from_ms, now_ms - 60000);
+    ck_assert_int_eq(a.to_ms, now_ms);
+}
+END_TEST
+
 /* Answers with a 200 that say nothing about the release. */
 #define LOGIN "<html><body>Please log in, now</body></html>"
 static const struct {
@@ -679,6 +693,7 @@ static const struct test tests[] = {
     GROUP("sources", .setup = stand_in_setup, .teardown = stand_in_teardown),
     TEST_EACH(no_value_is_no_value, gaps),
     TEST_EACH(a_count_of_nothing_is_zero, counted),
+    TEST(a_count_of_nothing_is_of_the_last_interval),
     TEST_EACH(an_answer_of_somebody_else_is_no_answer, strangers),
     TEST(a_range_query_reports_an_error_that_comes_with_status_200),
     TEST(a_provider_hides_its_own_key_in_each_kind_of_error),
