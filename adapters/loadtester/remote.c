@@ -165,7 +165,7 @@ struct remote *remote_concord(const struct payload *p, struct arena *arena, cons
             reterr);
     if (!seconds_of(p, "pollInterval", 5, &r->poll_ms))
         return refuse(r, arena, "unable to convert `pollInterval` to int", reterr);
-    if (!seconds_of(p, "pollTimeout", 30, &r->give_up_ms))
+    if (!seconds_of(p, "pollTimeout", INT32_MAX, &r->give_up_ms)) /* else only --timeout ends it */
         return refuse(r, arena, "unable to convert `pollTimeout` to int", reterr);
     r->form = concord_form(r, p);
     r->form_type = "multipart/form-data; boundary=" BOUNDARY;
@@ -319,14 +319,15 @@ static bool run_concord(struct run *t)
         return false;
     }
     path = arena_printf(t->arena, "api/v1/process/%s", id);
-    for (;;) {
-        if (t->remote->give_up_ms < t->remote->poll_ms) {
-            nap(t, t->remote->give_up_ms);
+    for (const int64_t began_ms = now_ms(t);;) {
+        const int64_t left_ms = t->remote->give_up_ms - (now_ms(t) - began_ms);
+
+        if (left_ms <= 0) {
             strbuf_addf(t->why, "concord process timed out, after %lld seconds",
                         (long long)(t->remote->give_up_ms / 1000));
             return false;
         }
-        if (!nap(t, t->remote->poll_ms)) {
+        if (!nap(t, left_ms < t->remote->poll_ms ? left_ms : t->remote->poll_ms)) {
             strbuf_adds(t->why, "context timedout");
             return false;
         }

@@ -157,6 +157,28 @@ START_TEST(concord_runs_a_process_to_its_end)
 }
 END_TEST
 
+/* The process ends at the third request for its status. */
+static const struct {
+    const char *metadata, *answer;
+    int64_t passed_ms;
+} waits[] = {
+    {"\"pollTimeout\":\"7\"", "500 concord process timed out, after 7 seconds", 7000},
+    {"\"pollTimeout\":\"2\"", "500 concord process timed out, after 2 seconds", 2000},
+    {"\"pollTimeout\":\"12\"", "200 ", 12000},
+    {"\"pollInterval\":\"20\"", "200 ", 60000},
+};
+
+START_TEST(concord_waits_until_the_poll_timeout)
+{
+    char task[900];
+
+    snprintf(task, sizeof task, CONCORD "\"apiKeyPath\":\"/dev/null\",%s", waits[_i].metadata);
+    end = "FINISHED";
+    ck_assert_str_eq(ask(task), waits[_i].answer);
+    ck_assert_int_eq(passed_ms, waits[_i].passed_ms);
+}
+END_TEST
+
 START_TEST(concord_says_what_is_missing)
 {
     ck_assert_str_eq(ask("\"type\":\"concord\""), "500 `server` is required with type concord");
@@ -232,6 +254,7 @@ static const struct test tests[] = {
     GROUP("expressions"),
     GROUP("elsewhere", .setup = setup, .teardown = teardown),
     TEST_EACH(concord_runs_a_process_to_its_end, ends),
+    TEST_EACH(concord_waits_until_the_poll_timeout, waits),
     TEST(concord_says_what_is_missing),
     TEST_TIMES(ngrinder_runs_a_clone_in_the_background, 3),
     TEST(ngrinder_says_what_is_wrong),
