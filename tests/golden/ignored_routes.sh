@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `check` reports what makes Linkerd or ingress-nginx ignore a Canary's route, or miss its requests.
+# `check` reports what makes a mesh or gateway ignore a Canary's route, or miss its requests.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 
@@ -38,6 +38,33 @@ test_linkerd_ignores_a_route_with_some_filters() {
     done
     finds 1 CM627 "$(series=linkerd meshed '' 'mirror: true')"
     finds 1 CM627 "$(meshed '' 'mirror: true')" "$(object v1 Namespace shop '' 'linkerd.io/inject: enabled')"
+}
+test_a_waypoint_ignores_source_labels() {
+    local by_caller namespace ambient='istio.io/dataplane-mode: ambient'
+    by_caller=$(canary 'provider: istio, service: {port: 80}' 'match: [{sourceLabels: {app: tester}}]')
+    namespace="--- {apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {$ambient}}}"
+    labelled() { pods /up | sed "s|labels: {app: web|&, $1|"; }
+    finds 1 CM604 "$by_caller" "$namespace"
+    says 'ambient mode'
+    finds 1 CM604 "$by_caller" "$(labelled "$ambient")"
+    finds 0 CM604 "$by_caller" "$(pods /up)" "${namespace/shop/other}"
+    finds 0 CM604 "$by_caller" "$(labelled "${ambient/ambient/none}")" "$namespace"
+    finds 0 CM604 "${by_caller/sourceLabels: \{app: tester\}/headers: {a: {exact: b\}\}}" "$namespace"
+}
+test_envoy_gateway_counts_both_versions_of_a_rule() {
+    local ab steps
+    ab=$(parent=Gateway metric='name: m, templateRef: {name: m}' meshed '' 'match: [{headers: {a: {exact: b}}}]')
+    steps=$(parent=Gateway metric='name: m, templateRef: {name: m}' meshed | sed 's/iterations: 5/stepWeights: [10, 50]/')
+    cluster() { # NAME
+        object flagger.app/v1beta1 MetricTemplate m "provider: {type: prometheus, address: 'http://prometheus'},
+          query: 'sum(rate(envoy_cluster_upstream_rq_total{envoy_cluster_name=~\"httproute/{{ namespace }}/$1\"}[{{ interval }}]))'"
+    }
+    finds 1 CM413 "$steps" "$(cluster '{{ target }}/rule/0')"
+    says 'Envoy Gateway counts both versions'
+    finds 1 CM413 "$steps" "$(cluster 'web/.*')"
+    finds 0 CM413 "$steps" "$(cluster web/rule/0/backend/1)"
+    finds 0 CM413 "$steps" "$(cluster web-preview/rule/0)"
+    finds 0 CM413 "$ab" "$(cluster web/rule/0)" # its first rule leads only to the new version
 }
 test_a_probe_on_the_root_blinds_some_queries() {
     for path in / '' '/?ready'; do finds 1 CM743 "$(series=linkerd meshed)" "$(pods "$path")"; done
