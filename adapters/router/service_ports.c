@@ -87,7 +87,8 @@ static void discover_in(const struct call *c, cJSON *list, const cJSON *containe
     const cJSON *ports = json_get(container, "ports");
     unsigned index = 0;
 
-    if (strcmp(container_name, "istio-proxy") == 0 || strcmp(container_name, "envoy") == 0)
+    if (strcmp(container_name, "istio-proxy") == 0 || strcmp(container_name, "envoy") == 0 ||
+        (strcmp(container_name, "linkerd-proxy") == 0 && deviates(c->options, DISTINCT_PORTS)))
         return;
     for (const cJSON *p = ports == NULL ? NULL : ports->child; p != NULL; p = p->next, index++) {
         const char *name = json_text(p, "name");

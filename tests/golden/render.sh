@@ -36,6 +36,17 @@ expect 2 'coalmine render: --weight and --step cannot be used together' --weight
 expect 3 'coalmine render: no Canary other in the files' --name other "$here"/istio-canary.yaml
 expect 3 'coalmine render: no-such-file.yaml: No such file or directory' no-such-file.yaml
 
+discovered() { # [OPTION]...: the ports of the Services
+    "$coalmine" render "$@" - <<Y | grep -ow 'port: [0-9]*' | sort -u | xargs
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}},
+  spec: {containers: [{name: linkerd-proxy, image: a, ports: [{containerPort: 4191}]}, {name: exporter, image: b, ports: [{containerPort: 9113}]}]}}}}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web}, spec: {provider: kubernetes, service: {port: 80, portDiscovery: true},
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, analysis: {interval: 1m, threshold: 1, iterations: 1}}}
+Y
+}
+[ "$(discovered)" = 'port: 80 port: 9113' ] || fail "port discovery must skip only Linkerd's proxy: $(discovered)"
+[ "$(discovered --profile flagger-1.44)" = 'port: 4191 port: 80 port: 9113' ] || fail "Flagger 1.44 discovers Linkerd's port"
+
 # what `explain` refuses is refused, in its words; and so is what would give Services without a port
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
