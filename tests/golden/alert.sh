@@ -42,7 +42,7 @@ test_a_message_with_options_is_taken() {
 }
 test_an_address_may_end_in_a_line_break() {
     exits 0 "$coalmine" alert - < <(provider slack; secret $'/gate/approve\n')
-    exits 0 "$coalmine" alert - < <(provider slack; secret '' | sed '$d'; echo "stringData: {address: \"http://127.0.0.1:$port/gate/approve\r\n\"}")
+    exits 0 "$coalmine" alert - < <(provider slack; secret '' | sed '$d'; printf 'stringData: {address: "http://127.0.0.1:%s/gate/approve\\r\\n"}\n' "$port")
 }
 test_a_refusal_is_shown() {
     exits 1 "$coalmine" alert - < <(provider gchat; secret /gate/halt)
