@@ -326,7 +326,8 @@ CREATE TABLE IF NOT EXISTS sweeps (
     cells INTEGER NOT NULL,
     options TEXT,
     written TEXT,
-    caveat TEXT
+    caveat TEXT,
+    namespace TEXT
 );
 
 CREATE TABLE IF NOT EXISTS sweep_notes (

@@ -183,6 +183,7 @@ static void create_schema(struct store *s)
     add_column(s, "sweeps", "options");
     add_column(s, "sweeps", "written");
     add_column(s, "sweeps", "caveat");
+    add_column(s, "sweeps", "namespace");
     add_views(&views, "CREATE VIEW ", "DROP VIEW IF EXISTS ");
     if (views.failed)
         store_fail(s, -ENOMEM, "out of memory");

@@ -132,6 +132,7 @@ static void read_point(struct reader *r, sqlite3_stmt *st)
     p->detection_s = real(st, 12);
     p->duration_s = real(st, 13);
     p->bad_requests = real(st, 14);
+    p->is_written = sqlite3_column_int(st, 15);
 }
 
 static void read_points(struct reader *r, sqlite3_stmt *st, int64_t count)
@@ -181,6 +182,20 @@ static int64_t read_head(struct reader *r, int64_t sweep)
     return count;
 }
 
+/* Return the text that `sql` selects for the sweep, or NULL. An older file may lack its column. */
+static const char *read_text(struct reader *r, const char *sql)
+{
+    sqlite3_stmt *st = nullptr;
+    const char *text = nullptr;
+
+    if (sqlite3_prepare_v2(r->db, sql, -1, &st, nullptr) == SQLITE_OK &&
+        sqlite3_bind_int64(st, 1, r->data->sweep) == SQLITE_OK && sqlite3_step(st) == SQLITE_ROW &&
+        sqlite3_column_text(st, 0))
+        text = copy(r, (const char *)sqlite3_column_text(st, 0));
+    sqlite3_finalize(st);
+    return text;
+}
+
 static bool has_note(const struct reader *r, const char *what)
 {
     sqlite3_stmt *st = NULL;
@@ -203,27 +218,37 @@ static bool same_setting(const struct sweep_data *d, const size_t *a, const size
     return memcmp(a, b, d->rps_axis * sizeof *a) == 0;
 }
 
-/* Read the most accurate setting, and how many share its rank. */
-static void read_best(struct reader *r)
+bool sweep_has_rates(const struct sweep_data *d, const struct sweep_choice *c)
 {
-    static const char sql[] =
-        "SELECT first_cell, count(*) OVER (PARTITION BY round(wrong, 9)), settings IS written, "
-        "caveat FROM sweep_ranking JOIN sweeps USING (sweep) WHERE sweep = ?1 "
-        "ORDER BY rank, wrong, first_cell LIMIT 1";
-    struct sweep_data *d = r->data;
-    const struct sweep_point *p = NULL;
-    sqlite3_stmt *st = NULL;
+    return d->axes[d->rps_axis].count > 1 && c->only[d->rps_axis] == SWEEP_NONE;
+}
 
-    if (sqlite3_prepare_v2(r->db, sql, -1, &st, NULL) == SQLITE_OK &&
-        sqlite3_bind_int64(st, 1, d->sweep) == SQLITE_OK && sqlite3_step(st) == SQLITE_ROW)
-        p = sweep_point_of(d, sqlite3_column_int64(st, 0));
+/* Read the most accurate setting at the chosen rates, and how many share its rank. */
+static void read_best(sqlite3 *db, struct sweep_data *d, const struct sweep_choice *c)
+{
+    static const char sql[] = "SELECT first_cell, count(*) OVER (PARTITION BY round(wrong, 9)) "
+                              "FROM " SWEEP_RANKING " ORDER BY rank LIMIT 1";
+    const struct sweep_point *p = d->points, *const end = d->points + d->point_count;
+    const size_t rps = sweep_held(d, c, d->rps_axis);
+    const bool has_rates = sweep_has_rates(d, c);
+    sqlite3_stmt *st = nullptr;
+
+    while (p < end && p->place[d->rps_axis] != rps)
+        p++;
+    sqlite3_prepare_v2(db, sql, -1, &st, nullptr);
+    sqlite3_bind_int64(st, 1, d->sweep);
+    sqlite3_bind_double(st, 3, p < end ? p->rps : 0);
+    sqlite3_bind_int(st, 6, has_rates);
+    p = sqlite3_step(st) == SQLITE_ROW ? sweep_point_of(d, sqlite3_column_int64(st, 0)) : nullptr;
     d->best_points = p ? p : d->points;
-    d->caveat = p ? copy(r, (const char *)sqlite3_column_text(st, 3)) : "";
+    d->best_count = 0;
     if (p) {
         d->ties = (size_t)sqlite3_column_int64(st, 1);
-        d->best_is_written = sqlite3_column_int(st, 2);
+        d->best_is_written = p->is_written;
         memcpy(d->best, p->place, sizeof d->best);
-        for (; p < d->points + d->point_count && same_setting(d, p->place, d->best); p++)
+        for (; p < end && same_setting(d, p->place, d->best) &&
+               (has_rates || p->place[d->rps_axis] == rps);
+             p++)
             d->best_count++;
     }
     sqlite3_finalize(st);
@@ -252,11 +277,12 @@ static bool is_one_sided(const struct sweep_data *d)
     return has_bound;
 }
 
-void sweep_recommend(struct sweep_data *d, const struct sweep_choice *c)
+void sweep_recommend(sqlite3 *db, struct sweep_data *d, const struct sweep_choice *c)
 {
     size_t rps = sweep_held(d, c, d->rps_axis), bad = sweep_hardest(d, c, true);
     bool found = false;
 
+    read_best(db, d, c);
     d->least_miss = 0;
     for (const struct sweep_point *p = d->points; p < d->points + d->point_count; p++) {
         if (p->place[d->rps_axis] != rps || p->place[d->error_axis] != bad)
@@ -286,7 +312,8 @@ int sweep_read(sqlite3 *db, int64_t sweep, struct arena *arena, struct sweep_dat
     static const char sql[] =
         "SELECT cell, settings, rps, error_rate, release, runs, p_rollback, rollback_low, "
         "rollback_high, p_promote, promote_low, promote_high, detection_median_s, "
-        "duration_median_s, bad_requests FROM sweep_points WHERE sweep = ?1 ORDER BY cell";
+        "duration_median_s, bad_requests, settings IS written FROM sweep_points JOIN sweeps USING "
+        "(sweep) WHERE sweep = ?1 ORDER BY cell";
     struct reader r = {.db = db, .arena = arena, .data = ret_data};
     sqlite3_stmt *st = NULL;
     int64_t count;
@@ -308,9 +335,12 @@ int sweep_read(sqlite3 *db, int64_t sweep, struct arena *arena, struct sweep_dat
         struct sweep_choice any;
 
         ret_data->sweeps_latency = has_note(&r, SWEEP_LATENCY_NOTE);
-        read_best(&r);
+        ret_data->caveat = or_default(read_text(&r, "SELECT caveat FROM sweeps WHERE sweep = ?"), "");
+        ret_data->canary =
+            or_default(read_text(&r, "SELECT namespace || '/' || canary FROM sweeps WHERE sweep = ?"),
+                       ret_data->canary);
         sweep_choice_init(&any);
-        sweep_recommend(ret_data, &any);
+        sweep_recommend(db, ret_data, &any);
     }
     return r.rc;
 }

@@ -29,6 +29,7 @@ struct sweep_point {
     int64_t cell;
     size_t place[SWEEP_AXES_MAX]; /* which value of each axis */
     bool bad;
+    bool is_written; /* the Canary has this setting */
     double runs, rps, error_rate;
     double rollback, rollback_low, rollback_high;
     double promote, promote_low, promote_high;
@@ -37,12 +38,13 @@ struct sweep_point {
 
 struct sweep_data {
     int64_t sweep, seed, cells; /* cells: of the whole sweep, also where a shard was stored */
-    const char *canary, *version;
+    const char *canary; /* NAMESPACE/NAME, or the name alone in an older file */
+    const char *version;
     struct sweep_axis axes[SWEEP_AXES_MAX];
     size_t axis_count, rps_axis, error_axis;
     struct sweep_point *points; /* in the order of cells */
     size_t point_count;
-    /* The most accurate setting: the first of the view sweep_ranking. */
+    /* The most accurate setting: the first of SWEEP_RANKING. */
     size_t best[SWEEP_AXES_MAX]; /* as places of its axes */
     const struct sweep_point *best_points;
     size_t best_count;
@@ -56,6 +58,14 @@ struct sweep_data {
     double least_miss;             /* how many of these releases the strictest setting promotes */
     size_t judged_rps, judged_bad; /* which releases these are */
 };
+
+/* The view sweep_ranking for sweep ?1, at the rate ?3 alone unless ?6 is true. */
+#define SWEEP_RANKING                                                                              \
+    "(SELECT settings, min(cell) AS first_cell, sum(wrong) AS wrong, rank() OVER (ORDER BY "       \
+    "round(sum(wrong), 9), settings IS NOT written, min(cell)) AS rank FROM (SELECT cell, "        \
+    "settings, written, 1.0 * (runs - iif(release = 'bad', rolled_back, promoted)) / runs AS "     \
+    "wrong FROM sweep_cells JOIN sweeps USING (sweep) WHERE sweep = ?1 AND (?6 OR rps = ?3)) "     \
+    "GROUP BY settings)"
 
 /* Number of sweeps in a database; 0 also where there are no tables of sweeps. */
 int64_t sweep_count(struct sqlite3 *db);
@@ -74,8 +84,10 @@ struct sweep_choice {
     enum sweep_figure figure;
 };
 void sweep_choice_init(struct sweep_choice *c);
-/* Find the fewest misses anew, for the traffic and the errors that are shown. */
-void sweep_recommend(struct sweep_data *d, const struct sweep_choice *c);
+/* Find the most accurate setting and the fewest misses anew, for the traffic that is shown. */
+void sweep_recommend(struct sqlite3 *db, struct sweep_data *d, const struct sweep_choice *c);
+/* Check whether the sweep has several rates of traffic, and the choice fixes none. */
+bool sweep_has_rates(const struct sweep_data *d, const struct sweep_choice *c);
 /* By key or by its last part; SWEEP_NONE. */
 size_t sweep_axis_find(const struct sweep_data *d, const char *key);
 size_t sweep_value_find(const struct sweep_axis *a, const char *value);

@@ -37,7 +37,7 @@ for i in 1 2; do
     same "curve, line $i" "$(dat line$i.dat 4)" "$(rows "SELECT 100 * error_rate, 1.0 * rolled_back / runs, rollback_low, rollback_high
         FROM sweep_cells WHERE rps = $rps AND settings LIKE '%:5,%1m%' ORDER BY error_rate")"
 done
-grep -q "^subtitle = 'gloo; threshold 5, interval 1m; bands: 95% confidence intervals'$" kept/picture.gp || fail "curve: $(grep subtitle kept/picture.gp)"
+grep -q "^subtitle = 'test/gloo; threshold 5, interval 1m; bands: 95% confidence intervals'$" kept/picture.gp || fail "curve: $(grep subtitle kept/picture.gp)"
 # at least 99 % must succeed: what was played nearest to 1 % of errors says where bad begins
 awk '/^healthy_to/ { h = $3 } /^bad_from/ { b = $3 } END { exit !(h > 0.8 && h <= 1 && b > 1 && b < 1.2) }' kept/picture.gp || fail 'curve: where bad begins'
 # between two points of a line lies no jump, and a point between two error rates is what a sweep of it says
@@ -54,7 +54,7 @@ grep -qx "name\[3\] = '10'" kept/picture.gp || fail 'curve by threshold: names'
 
 keep heatmap --only rps=5
 same 'heat map, the most accurate setting' "$(tail -n 1 kept/best.dat)" "$(rows "SELECT CASE WHEN settings LIKE '%:2,%' THEN 0 WHEN settings LIKE '%:5,%' THEN 1 ELSE 2 END,
-    settings LIKE '%1m%' FROM sweep_ranking WHERE rank = 1")"
+    settings LIKE '%1m%' FROM sweep_cells WHERE rps = 5 GROUP BY settings ORDER BY sum(runs - iif(release = 'bad', rolled_back, promoted)) LIMIT 1")"
 same 'heat map' "$(dat cells1.dat 3)" "$(rows "SELECT CASE WHEN settings LIKE '%:2,%' THEN 0 WHEN settings LIKE '%:5,%' THEN 1 ELSE 2 END AS x,
     settings LIKE '%1m%' AS y, 1.0 * rolled_back / runs FROM sweep_cells WHERE rps = 5 AND error_rate = 0.005 ORDER BY y, x")"
 same 'heat map, misses' "$(dat cells2.dat 3 | cut -d' ' -f3)" "$(rows "SELECT 1.0 * promoted / runs FROM sweep_cells WHERE rps = 5 AND error_rate = 0.02

@@ -256,7 +256,7 @@ END_TEST
 
 START_TEST(two_writers_of_a_new_file_keep_both_results)
 {
-    static const char sweep[] = "INSERT INTO sweeps VALUES (1, 'web', 'v', 1, 1, NULL, NULL, NULL)";
+    static const char sweep[] = "INSERT INTO sweeps VALUES (1, 'web', 'v', 1, 1, NULL, NULL, NULL, NULL)";
 
     make_directory();
     struct store *slow = open_store(STORE_REPLACE), *fast = open_store(STORE_APPEND);

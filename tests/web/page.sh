@@ -53,6 +53,6 @@ perl tests/web/look.pl --text 'v2<i> was caught and rolled back after 8m, at 30%
     --text '<script>document.title = "taken"</script> & "it'"'"'s" {{main}} </title>' \
     --text '<img src=x onerror=alert(1)> fell to 97.00 where at least 99 is required' \
     --text '</td></table><h1>gone</h1> a-word-of' --text '"><svg onload=alert(2)>' "$work/hostile.html" || fail "hostile: exit $?"
-perl tests/web/look.pl --text 'Most accurate of 6 settings: threshold 5, interval 1m' --text 'Sweep of <script>alert(3)</script>' \
+perl tests/web/look.pl --text 'Most accurate of 6 settings: threshold 5, interval 1m' --text 'Sweep of test/<script>alert(3)</script>' \
     --text 'interval <b onclick=alert(4)>10s</b>' --text 'Traffic over time' "$work/sweep.html" || fail "sweep: exit $?"
 exit $failed

@@ -230,7 +230,7 @@ static int choose_cells(struct report *r)
     if (rc == 0)
         rc = read_only(r);
     if (rc == 0)
-        sweep_recommend(&r->sweep, &r->choice);
+        sweep_recommend(r->db, &r->sweep, &r->choice);
     return rc;
 }
 

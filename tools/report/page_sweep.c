@@ -50,12 +50,9 @@ static void add_best(const struct sweep_page *s, struct strbuf *out)
         strbuf_adds(out, " (most accurate)");
 }
 
-/* Do the tables cover several rates of traffic, while the pictures show one? */
 static bool has_rates(const struct sweep_page *s)
 {
-    const size_t axis = s->sweep->rps_axis;
-
-    return s->sweep->axes[axis].count > 1 && s->choice->only[axis] == SWEEP_NONE;
+    return sweep_has_rates(s->sweep, s->choice);
 }
 
 /* ?3 = requests per second, ?4 and ?5 = the two error rates, ?6 = has_rates(). */
@@ -82,9 +79,13 @@ static void add_rate(struct strbuf *b, const char *name, double rate, const char
 
 static void add_pair(struct sweep_page *s)
 {
-    struct strbuf text = STRBUF_INIT;
+    struct strbuf text = STRBUF_INIT, *ranked_at = page_slot(&s->p, "ranked_at");
 
     sweep_add_traffic(page_slot(&s->p, "traffic"), s->rps);
+    strbuf_adds(ranked_at, has_rates(s) ? "over all rates of traffic and of errors that were tried"
+                                        : "over all error rates that were tried, at ");
+    if (!has_rates(s))
+        sweep_add_traffic(ranked_at, s->rps);
     if (has_rates(s))
         strbuf_adds(&text, "the rate of traffic at which each setting does worst");
     else
@@ -105,6 +106,8 @@ static void add_settings(struct page *p, struct strbuf *out, int64_t cell)
         sweep_add_settings(out, s->sweep, q->place, SWEEP_NONE, SWEEP_NONE);
     if (out->len == before)
         strbuf_adds(out, "as written");
+    else if (q && q->is_written)
+        strbuf_adds(out, " (current)");
 }
 
 /* ---- words ---- */
@@ -289,9 +292,9 @@ static void add_names(struct sweep_page *s)
 
 static const char sql_ranking[] =
     "SELECT rank, first_cell, " CHANCE("h.false_rollback") ", " CHANCE("b.miss") ", "
-    "b.detection_s, round(b.bad_requests, 1), h.duration_s FROM sweep_ranking r "
+    "b.detection_s, round(b.bad_requests, 1), h.duration_s FROM " SWEEP_RANKING " "
     "LEFT JOIN " WORST("false_rollback") " h USING (settings) "
-    "LEFT JOIN " WORST("miss") " b USING (settings) WHERE r.sweep = ?1 ORDER BY rank";
+    "LEFT JOIN " WORST("miss") " b USING (settings) ORDER BY rank";
 
 static const char sql_front[] =
     "SELECT row_number() OVER (ORDER BY f.false_rollback, f.healthy_cell), f.healthy_cell, "
@@ -378,12 +381,16 @@ static void add_pictures(struct sweep_page *s)
     const size_t errors = s->sweep->error_axis;
     const bool maps_errors = s->choice->x == errors || s->choice->y == errors;
     const bool draws_settings = picture_curve_axis(s->sweep, s->choice) < s->sweep->rps_axis;
+    struct strbuf held = STRBUF_INIT;
 
     if (s->sweep->axes[errors].count > 1)
         add_picture(s, "curve", draw_curve,
                     "Operating curve: the chance of a rollback rises with the true error rate of "
                     "the release; one line for each rate of traffic or setting.",
                     "Bands: 95% confidence intervals.", draws_settings ? "Among the lines" : "Shown");
+    picture_heatmap_add_held(&held, s->sweep, s->choice);
+    html_add(page_slot(&s->p, "held"), strbuf_str(&held));
+    strbuf_release(&held);
     add_picture(
         s, "heatmap", draw_heatmap,
         "Heat maps over two swept parameters: chance of a false rollback, chance of a miss, "

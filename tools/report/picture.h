@@ -59,6 +59,9 @@ size_t picture_curve_axis(const struct sweep_data *s, const struct sweep_choice 
 int picture_heatmap(struct sqlite3 *db, const struct sweep_data *sweep,
                     const struct sweep_choice *c, const struct picture_style *style,
                     struct picture *ret_picture, char *reterr, size_t reterr_size);
+/* Append what the axes of picture_heatmap() leave open, as in "; threshold 5; 5 req/s". */
+void picture_heatmap_add_held(struct strbuf *out, const struct sweep_data *sweep,
+                              const struct sweep_choice *choice);
 /* Every policy by its false rollbacks and what a bad release costs; the front numbered. */
 int picture_pareto(struct sqlite3 *db, const struct sweep_data *sweep, const struct sweep_choice *c,
                    const struct picture_style *style, struct picture *ret_picture, char *reterr,

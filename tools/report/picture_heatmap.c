@@ -112,10 +112,43 @@ static double value_of(const struct sweep_point *p, enum shown shown)
                                        : p->rollback;
 }
 
+/* Check whether each cell shows the rate of traffic at which it does worst, as the ranking does. */
+static bool shows_worst_rate(const struct heatmap *h)
+{
+    return sweep_has_rates(h->sweep, h->choice) && h->x < h->sweep->rps_axis &&
+           h->y < h->sweep->rps_axis;
+}
+
+/*
+ * Return the point at h->place, but at the rate with the most wrong verdicts. In a tie, the rate
+ * nearest to that of h->place wins, and then the lower one.
+ */
+static const struct sweep_point *worst_point(const struct heatmap *h, enum shown verdict)
+{
+    const struct sweep_data *s = h->sweep;
+    const struct sweep_point *held = sweep_point_at(s, h->place), *worst = held;
+    size_t place[SWEEP_AXES_MAX];
+
+    memcpy(place, h->place, sizeof place);
+    for (place[s->rps_axis] = 0; place[s->rps_axis] < s->axes[s->rps_axis].count;
+         place[s->rps_axis]++) {
+        const struct sweep_point *p = sweep_point_at(s, place);
+        double order = value_of(p, verdict) - value_of(worst, verdict);
+
+        if (held && p && order == 0)
+            order = fabs(worst->rps - held->rps) - fabs(p->rps - held->rps);
+        if (p && (!worst || order > 0 || (order == 0 && p->rps < worst->rps)))
+            worst = p;
+    }
+    return worst;
+}
+
 static double value_at(struct heatmap *h, size_t x, size_t y, enum shown shown)
 {
     h->place[h->x] = x;
     h->place[h->y] = y;
+    if (shows_worst_rate(h))
+        return value_of(worst_point(h, shown == SHOWN_BAD_REQUESTS ? SHOWN_MISS : shown), shown);
     return value_of(sweep_point_at(h->sweep, h->place), shown);
 }
 
@@ -269,13 +302,43 @@ static void add_names(struct heatmap *h, const char *variable, const struct swee
     strbuf_adds(b, ")\n");
 }
 
+static void add_held(struct strbuf *out, const struct heatmap *h)
+{
+    const struct sweep_axis *rates = &h->sweep->axes[h->sweep->rps_axis];
+    struct strbuf settings = STRBUF_INIT;
+
+    if (!shows_worst_rate(h)) {
+        sweep_add_held(out, h->sweep, h->place, h->x, h->y);
+        return;
+    }
+    sweep_add_settings(&settings, h->sweep, h->place, h->x, h->y);
+    strbuf_addf(out, "%s%s; the worst of ", settings.len > 0 ? "; " : "", strbuf_str(&settings));
+    for (size_t i = 0; i < rates->count; i++)
+        strbuf_addf(out, "%s%s", i == 0 ? "" : i + 1 < rates->count ? ", " : " and ",
+                    rates->values[i]);
+    strbuf_adds(out, " req/s");
+    strbuf_release(&settings);
+}
+
+void picture_heatmap_add_held(struct strbuf *out, const struct sweep_data *sweep,
+                              const struct sweep_choice *choice)
+{
+    struct heatmap h = {.sweep = sweep, .choice = choice};
+
+    h.x = choose_axis(&h, choice->x, choice->y, SWEEP_NONE);
+    h.y = choose_axis(&h, choice->y, h.x, SWEEP_NONE);
+    for (size_t i = 0; i < sweep->axis_count; i++)
+        h.place[i] = sweep_held(sweep, choice, i);
+    add_held(out, &h);
+}
+
 static void add_header(struct heatmap *h)
 {
     struct strbuf text = STRBUF_INIT;
 
     drawing_add_text_variable(&h->d.script, "title", h->d.style.bare ? "" : "Results by setting");
     strbuf_adds(&text, h->sweep->canary);
-    sweep_add_held(&text, h->sweep, h->place, h->x, h->y);
+    add_held(&text, h);
     strbuf_adds(&text, has_error_axis(h) ? "; darker is more rollbacks" : "; lighter is better");
     if (h->x < h->sweep->rps_axis && h->y < h->sweep->rps_axis && sweep_is_best(h->sweep, h->place))
         strbuf_adds(&text, "; framed: the most accurate setting");

@@ -159,6 +159,16 @@ static int put_cell(struct writer *w, const cJSON *cell)
 }
 
 /* A note is a text, or says what was left out and why. */
+static int put_note(struct writer *w, const cJSON *note)
+{
+    int rc = bind(w->note, 2, cJSON_IsString(note) ? note : json_get(note, "what"));
+
+    sqlite3_bind_int64(w->note, 1, w->sweep);
+    if (rc == 0)
+        rc = bind(w->note, 3, json_get(note, "why"));
+    return rc == 0 ? put(w->note) : rc;
+}
+
 static int put_notes(struct writer *w, const cJSON *notes)
 {
     const cJSON *note;
@@ -166,29 +176,24 @@ static int put_notes(struct writer *w, const cJSON *notes)
 
     cJSON_ArrayForEach(note, notes)
     {
-        sqlite3_bind_int64(w->note, 1, w->sweep);
         if (rc == 0)
-            rc = bind(w->note, 2, cJSON_IsString(note) ? note : json_get(note, "what"));
-        if (rc == 0)
-            rc = bind(w->note, 3, json_get(note, "why"));
-        if (rc == 0)
-            rc = put(w->note);
+            rc = put_note(w, note);
     }
     return rc;
 }
 
 static int put_sweep(struct writer *w, const cJSON *head)
 {
-    static const char *const members[] = {"canary",    "version",      "seed",
-                                          "cellCount", "modelOptions", "written"};
+    static const char *const members[] = {"canary",       "version", "seed",     "cellCount",
+                                          "modelOptions", "written", "namespace"};
     static const char sql[] = "INSERT INTO sweeps (canary, version, seed, cells, options, written, "
-                              "caveat) VALUES (?, ?, ?, ?, ?, ?, nullif(?, ''))";
+                              "namespace, caveat) VALUES (?, ?, ?, ?, ?, ?, ?, nullif(?, ''))";
     sqlite3_stmt *st = NULL;
     int rc = sqlite3_prepare_v2(w->db, sql, -1, &st, NULL) == SQLITE_OK ? 0 : -EIO;
 
     if (rc == 0) /* if the figures are not known, what else qualifies them does not matter */
-        sqlite3_bind_text(st, 7, json_str_or(head, "notKnown", w->caveat), -1, SQLITE_STATIC);
-    for (int i = 0; i < 6 && rc == 0; i++)
+        sqlite3_bind_text(st, 8, json_str_or(head, "notKnown", w->caveat), -1, SQLITE_STATIC);
+    for (int i = 0; i < 7 && rc == 0; i++)
         rc = bind(st, i + 1, json_get(head, members[i]));
     if (rc == 0)
         rc = put(st);
@@ -196,6 +201,8 @@ static int put_sweep(struct writer *w, const cJSON *head)
     sqlite3_finalize(st);
     if (rc == 0)
         rc = put_notes(w, json_get(head, "notModelled"));
+    if (rc == 0 && json_get(head, "healthyService"))
+        rc = put_note(w, json_get(head, "healthyService"));
     return rc == 0 ? put_notes(w, json_get(head, "modelled")) : rc;
 }
 

@@ -187,10 +187,13 @@ void whatif_write_json(struct strbuf *out, const struct whatif_plan *plan,
                        const struct whatif_result *results, size_t count)
 {
     const char *name = json_str_or(json_get(plan->source->object, "metadata"), "name", "");
+    const char *ns = plan->source->canary.spec.ns;
     const size_t written = ranking_written_cell(plan);
 
     strbuf_adds(out, "{\"canary\":");
     strbuf_add_json(out, name, strlen(name));
+    strbuf_adds(out, ",\"namespace\":");
+    strbuf_add_json(out, ns, strlen(ns));
     strbuf_addf(out, ",\"version\":\"%s\",\"seed\":%llu,\"cellCount\":%zu", COALMINE_VERSION,
                 (unsigned long long)plan->seed, whatif_cell_count(plan->grid));
     strbuf_addf(out, ",\"profile\":\"%s\"", whatif_profile(plan->source));
