@@ -5,11 +5,11 @@
 #   x0, x1, x_step        the time axis, in seconds since 1970
 #   rps_step, errors_step a quarter of each panel's height
 #   latency_step          the same; 0 = there is no panel for latency, and no latency.dat
-#   deploys_height        pixels for the marks of past deploys; 0 = there are none
+#   lanes, lane_height    rows of past deploys, with lane_name[] and lane_color[], and the pixels of each
 #   top                   pixels above the first panel
 # hours.dat has: time, requests a second, percent of errors, percent of the releases rolled back.
 # latency.dat has the 99th percentile in milliseconds in place of the errors.
-# deploys.dat has: time, the verdict (0 promoted, 1 rolled back, 2 cannot tell), and 1 if it was reverted.
+# deploys1.dat, ... have the times of the deploys of each lane.
 
 set encoding utf8
 unset key
@@ -39,27 +39,25 @@ plot "hours.dat" using 1:2 with filledcurves y=0 fs solid 1.0 noborder lc rgb "#
 unset label 1
 unset label 3
 unset label 4
-set label 2 "Error rate, hourly" at graph 0, screen at(top + 284)
-if (deploys_height > 0) {
-    set label 2 "Error rate, hourly, and deploys"
-    set label 5 "▽ promoted" at graph 0, screen at(top + 308) textcolor rgb "#1a7f37"
-    set label 6 "▼ rolled back" at graph 0, screen at(top + 308) offset 11, 0 textcolor rgb "#8250df"
-    set label 7 "◇ cannot tell" at graph 0, screen at(top + 308) offset 23, 0 textcolor rgb "#57606a"
-    set label 8 "× you reverted it" at graph 0, screen at(top + (width > 600 ? 308 : 326)) \
-        offset (width > 600 ? 35 : 0), 0 textcolor rgb "#1f2328"
-    set tmargin at screen at(top + 336)
-    set bmargin at screen at(top + 382)
+if (lanes > 0) {
+    set label 2 "Deploys" at graph 0, screen at(top + 284)
     set yrange [0:1]
     unset ytics
-    plot "deploys.dat" using 1:($2 == 0 ? 0.3 : NaN) with points pt 10 ps 1.1 lw 1.5 lc rgb "#1a7f37", \
-         "" using 1:($2 == 1 ? 0.3 : NaN) with points pt 11 ps 1.3 lc rgb "#8250df", \
-         "" using 1:($2 == 2 ? 0.3 : NaN) with points pt 12 ps 1.1 lw 1.5 lc rgb "#57606a", \
-         "" using 1:($3 == 1 ? 0.75 : NaN) with points pt 2 ps 0.8 lw 2 lc rgb "#1f2328"
-    unset for [n = 5:8] label n
-    set label 2 ""
+    unset grid
+    do for [i = 1:lanes] {
+        y = top + 296 + (i - 1) * lane_height
+        set label 5 lane_name[i] at graph 0, screen at(y + 10) font font_small textcolor rgb lane_color[i]
+        set tmargin at screen at(y + 20)
+        set bmargin at screen at(y + 34)
+        plot sprintf("deploys%d.dat", i) using 1:(1) with impulses lw 1.5 lc rgb lane_color[i]
+        set label 2 ""
+    }
+    unset label 5
+    set grid xtics ytics lt 1 lw 1 lc rgb "#e6e9ed"
     set ytics scale 0 textcolor rgb "#57606a"
-    top = top + deploys_height
+    top = top + 36 + lanes * lane_height
 }
+set label 2 "Error rate, hourly" at graph 0, screen at(top + 284)
 set tmargin at screen at(top + 306)
 set bmargin at screen at(top + 430)
 set yrange [0:4 * errors_step]

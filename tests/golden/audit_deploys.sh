@@ -35,4 +35,21 @@ test_in_copy_mode_a_short_pause_tells_releases_apart() {
     answers 20:54:46 0 '.incident.during | .errors > 0.06 and .latencyMs < 100'
 }
 
+test_a_month_of_0_20_0_opens_whole() {
+    cp "$root/tests/golden/stored/month-0.20.0.yaml" canary.yaml
+    gzip -dc "$root/tests/golden/stored/month-0.20.0.db.gz" >month.db
+    exits 0 "$coalmine" report month.db --html -o audit.html
+    grep -q 'You reverted 1 of the newest 30 deploys' audit.html
+    equals "$(grep -c 'data-label="ReplicaSet"' audit.html)" 359
+    exits 0 "$coalmine" report month.db --sweep 1 --html -o sweep.html
+    grep -q 'Sweep of failing ' sweep.html
+    grep -q 'threshold 3, interval 2m (current)' sweep.html
+    exits 0 "$coalmine" sweep canary.yaml --history month.db --errors 0 --runs 2000 --db month.db
+    says 'it rolls back 0 of 2'
+    equals "$(sqlite3 month.db 'SELECT namespace, canary FROM sweeps' | xargs)" '|failing shop|failing'
+    exits 0 "$coalmine" audit canary.yaml --history month.db --runs 100
+    says 'You reverted 2 of 359 deploys; this policy stops 1 of them, and 1 other.'
+    equals "$(grep -c 'the history lacks its series; --refresh adds them' "$out")" 2
+}
+
 run_cases

@@ -56,6 +56,8 @@
 #   incident-and-series-0.19.0.tar.gz  that deploy with --save, and `coalmine init --save-series` for two healthy days of `web`
 #   routed-, pods- and in-place-0.19.0.jsonl  what its operator left in `coalmine cluster` at 20 %, for tests/unit/test_release_upgrade.c
 #   quotes-0.19.0.db         a flight record, for tests/unit/test_ui_hide.c
+# Of 0.20.0, which fetched only the newest 30 deploys; the service is like `failing` of tests/sources/audit_busy_month.sh:
+#   month-0.20.0.db  coalmine audit tests/golden/stored/month-0.20.0.yaml --prometheus URL --runs 1000 --db, and a sweep of four settings
 # And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u

@@ -62,6 +62,8 @@ last=$((end + 30))
     # An outage ends with the revert, or goes on after it.
     version blamed 1 0 1501 && version blamed 2 1500 1530 'm > 3 ? 0.5 : 0.001' && version blamed 1 1529 2001
     version blamed 3 2000 2030 'm > 3 ? 0.5 : 0.001' && version blamed 1 2029 $last 'm < 20 ? 0.5 : 0.001'
+    version outage 1 0 601 '(m > 100 && m < 120) ? 0.4 : 0.001' && version outage 2 600 2471 '(m > 900 && m < 920) ? 0.4 : 0.001'
+    version outage 3 2470 $last 'm < 30 ? 0.4 : 0.001'
     version cold 1 0 1501 && version cold 2 1500 $last 0.001 'm < 2 ? 0.5 : 0'
     version quick 1 0 1501 && version quick 2 1500 1505 0.3 && version quick 1 1504 $last
     # A rollout is stuck and undone, and another is stuck and replaced.
@@ -176,7 +178,8 @@ test_the_report_has_the_list_and_its_marks() {
     equals "$(grep -c "$(hash 3).*rolled back at" audit.html)" 1
     exits 0 "$coalmine" report audit.db -o month.svg --keep plot
     grep -q 'you reverted it' month.svg
-    equals "$(cut -d ' ' -f 2,3 plot/deploys.dat | tr '\n' ,)" '0 0,1 1,1 1,0 0,1 0,0 1,1 0,0 0,'
+    equals "$(sed -n 's/^lane_name.* = //p' plot/picture.gp | xargs)" 'you reverted it: 3 rolled back: 4 promoted: 4'
+    equals "$(cat plot/deploys2.dat)" "$(jq '.list[] | select(.stopped).at | fromdate' json)"
 }
 
 test_in_place_mode_and_a_drafted_canary_see_the_same_deploys() {
@@ -188,6 +191,23 @@ test_in_place_mode_and_a_drafted_canary_see_the_same_deploys() {
     audit "${fetch[@]}"
     has '.replayed == 8 and .revertedStopped == 2 and (.limits | length) == 1'
     says 'its own rollbacks count as reverts'
+}
+
+test_a_saved_history_knows_whether_a_release_preceded_an_incident() {
+    answers() { # NAME MINUTE EXIT TEXT
+        exits "$3" "$coalmine" audit "$1.yaml" --runs 100 --history history.db --incident "$(at "$2")"
+        says "$4"
+    }
+    for name in web outage guarded; do
+        canary $name
+    done
+    audit "${fetch[@]}"
+    answers outage 1500 3 'No release'
+    does_not_say '--refresh'
+    answers outage 2450 1 'The service only became worse at' # a version came then, 20 minutes after FROM
+    answers outage 100 0 'Yes, if a release caused this' # the history lacks the four hours before
+    answers web 599 0 'Yes, if a release caused this'
+    answers guarded 1500 1 'No: ' # the list lacks the release that the Canary rejected then
 }
 
 test_a_crash_loop_is_listed_without_a_verdict() {
@@ -272,11 +292,13 @@ test_replaced_pods_are_no_deploy() {
     says 'shop/steady: The pods show no deploy'
 }
 
-test_only_the_newest_thirty_are_replayed() {
+test_older_uneventful_deploys_are_counted_and_not_replayed() {
     canary busy "$errors"
     audit "${fetch[@]}"
     has '(.list | length) == 35 and .replayed == 30 and [.list[4, 5].stopped] == [null, false]'
-    says 'You reverted none of the newest 30 deploys; this policy stops none of them.'
+    has '[.list[4, 5].replayed] == [false, true] and .unknown == 0'
+    says 'You reverted none of 35 deploys; this policy stops none of them.'
+    says 'are not replayed: 5.'
 }
 
 test_series_without_pods_cannot_show_deploys() {
@@ -342,7 +364,9 @@ test_many_canaries_get_one_sentence_and_short_lists() {
 test_a_refused_query_loses_only_the_list() {
     local port text
     canary web
-    exits 0 "$coalmine" audit web.yaml --runs 100 "${fetch[@]}" -o json
+    exits 0 "$coalmine" audit web.yaml --runs 100 "${fetch[@]}"
+    sqlite3 history.db "UPDATE history_notes SET json = json_remove(json, '\$.deploys')"
+    exits 0 "$coalmine" audit web.yaml --runs 100 --history history.db -o json
     jq '.canaries[0] | del(.deploys)' "$out" >whole
     for text in coalmine_pod_prefix "web-$(hash 5)"; do
         port=$("$root/tests/cluster/free_port")

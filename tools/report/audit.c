@@ -1,6 +1,7 @@
 #include "tools/report/audit.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "adapters/store/sql.h"
@@ -11,7 +12,8 @@
 #define HOUR_S 3600
 #define PICTURES_MAX 12
 #define LATENCY_HEIGHT 180
-#define DEPLOYS_HEIGHT 76
+#define LANE_HEIGHT 38
+#define LANES_TITLE_HEIGHT 36
 #define ROWS_MAX 10000
 #define TITLE_CHAR_WIDTH 13
 
@@ -137,25 +139,52 @@ static int add_latency(struct drawing *d)
 #define FROM_DEPLOYS                                                                               \
     " FROM audit_canaries, json_each(audit_canaries.json, '$.deploys.list') WHERE canary = ?1 "    \
     "AND json_each.type = 'object'"
+#define IS_REPLAYED "ifnull(json_extract(value, '$.replayed'), 1)"
+
+/* The lanes of the deploys, from the top. A deploy has a mark in each whose condition it meets. */
+static const struct {
+    const char *name, *color, *condition;
+} lanes[] = {
+    {"you reverted it", "#1f2328", "json_extract(value, '$.reverted')"},
+    {"rolled back", "#8250df", "json_extract(value, '$.stopped')"},
+    {"cannot tell", "#9a6700", "json_extract(value, '$.stopped') IS NULL AND " IS_REPLAYED},
+    {"promoted", "#1a7f37", "NOT json_extract(value, '$.stopped')"},
+    {"older and uneventful, not replayed", "#57606a", "NOT " IS_REPLAYED},
+};
+constexpr size_t LANES = sizeof lanes / sizeof *lanes;
 
 /*
- * Write each deploy's time, verdict and revert to a data file, as month.gp describes it.
- * Returns the height that their marks add to the picture.
+ * Write a data file with the times of the deploys for each lane that has any, as month.gp describes
+ * it. Returns the height that the lanes add to the picture.
  */
-static int add_deploy_marks(struct drawing *d)
+static int add_deploy_lanes(struct drawing *d)
 {
-    struct strbuf *data = drawing_file(d, "deploys.dat");
-    sqlite3_stmt *st = drawing_query(
-        d, "SELECT strftime('%s', json_extract(value, '$.at')), ifnull(json_extract(value, "
-           "'$.stopped'), 2), json_extract(value, '$.reverted')" FROM_DEPLOYS " ORDER BY key");
-    int count = 0;
+    int used = 0;
 
-    for (; drawing_next(d, st); count++)
-        strbuf_addf(data, "%lld %d %d\n", (long long)sqlite3_column_int64(st, 0),
-                    sqlite3_column_int(st, 1), sqlite3_column_int(st, 2));
-    sqlite3_finalize(st);
-    drawing_add_number_variable(&d->script, "deploys_height", count > 0 ? DEPLOYS_HEIGHT : 0);
-    return count > 0 ? DEPLOYS_HEIGHT : 0;
+    strbuf_addf(&d->script, "array lane_name[%zu]\narray lane_color[%zu]\n", LANES, LANES);
+    for (size_t i = 0; i < LANES; i++) {
+        char sql[512], file[32];
+        struct strbuf *data = nullptr;
+        sqlite3_stmt *st;
+        int count = 0;
+
+        snprintf(sql, sizeof sql,
+                 "SELECT strftime('%%s', json_extract(value, '$.at'))%s AND %s ORDER BY key",
+                 FROM_DEPLOYS, lanes[i].condition);
+        snprintf(file, sizeof file, "deploys%d.dat", used + 1);
+        for (st = drawing_query(d, sql); drawing_next(d, st); count++) {
+            data = data ? data : drawing_file(d, file);
+            strbuf_addf(data, "%lld\n", (long long)sqlite3_column_int64(st, 0));
+        }
+        sqlite3_finalize(st);
+        if (count == 0)
+            continue;
+        used++;
+        strbuf_addf(&d->script, "lane_name[%d] = \"%s: %d\"\nlane_color[%d] = \"%s\"\n", used,
+                    lanes[i].name, count, used, lanes[i].color);
+    }
+    strbuf_addf(&d->script, "lanes = %d\nlane_height = %d\n", used, LANE_HEIGHT);
+    return used > 0 ? LANES_TITLE_HEIGHT + used * LANE_HEIGHT : 0;
 }
 
 static int draw_month(struct drawing *d)
@@ -180,7 +209,7 @@ static int draw_month(struct drawing *d)
     add_hours(d, "hours.dat",
               "SELECT at_ms / 1000, rps, 100 * error_rate, 100.0 * rolled_back / max(1, releases) "
               "FROM audit_hours WHERE canary = ?1 ORDER BY at_ms");
-    height = top + 470 + add_deploy_marks(d);
+    height = top + 470 + add_deploy_lanes(d);
     return drawing_end(d, height + add_latency(d), month_gp);
 }
 
@@ -392,7 +421,7 @@ static void add_deploys(struct page *p, struct strbuf *out)
                              "SELECT json_extract(value, '$.row[0]'), json_extract(value, "
                              "'$.row[1]'), json_extract(value, '$.row[2]'), json_extract(value, "
                              "'$.row[3]'), json_extract(value, '$.row[4]')" FROM_DEPLOYS
-                             " ORDER BY key"),
+                             " AND " IS_REPLAYED " ORDER BY key"),
                columns, 5, "Deploys", ROWS_MAX);
     add_paragraphs(p, out,
                    "SELECT value FROM audit_canaries, json_each(audit_canaries.json, "

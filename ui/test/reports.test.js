@@ -1,7 +1,9 @@
 // The HTML reports say what the terminal says.
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
 import { after, afterEach, before, test as unlimited } from "node:test";
 import { pathToFileURL } from "node:url";
+import { gunzipSync } from "node:zlib";
 import { closeTabs, open, tab } from "./browser.js";
 import { application, byPods } from "./objects.js";
 import { folderOf } from "./world.js";
@@ -91,4 +93,87 @@ test("the report of an export has the time of day, and the rule of the bake time
   assert.ok(await page.getByText("2026-03-03 14:30:00", { exact: true }).isVisible());
   assert.ok(await page.getByText("In the bake time, one failed check rolls the release back.").isVisible());
   assert.match(await page.locator("footer").innerText(), /sqlite3 -box march\.db /);
+});
+
+/** The text of the wide picture whose description begins with `alt`. */
+async function picture(page, alt) {
+  const address = await page.locator(`img[alt^="${alt}"]`).getAttribute("src");
+  return Buffer.from(address.split(",")[1], "base64").toString();
+}
+
+test("a sweep's heat map has the figures of its ranking, and names their rates", async (t) => {
+  const folder = folderOf(t, {
+    "cart.yaml": application("cart", { interval: "1m", threshold: 2, stepWeight: 10, maxWeight: 50 }),
+  });
+  const settings = "--set analysis.threshold=1,2,8 --set analysis.interval=30s,1m";
+  const sweep = `sweep cart.yaml ${settings} --errors 0.5%,5% --runs 400 --comply counted-requests`;
+  const said = await succeeds(folder, `${sweep} --rps 1,20,100 --db grid.db`);
+  const ranksOf = (text) =>
+    [...text.matchAll(/^\d+\. analysis.threshold=(\d+) analysis.interval=(\w+)( \(current\))?$/gm)].map(
+      ([, threshold, interval, current = ""]) => `threshold ${threshold}, interval ${interval}${current}`,
+    );
+  const column = (page, n) => tableAfter(page, "Settings, ranked").locator(`td:nth-child(${n})`).allInnerTexts();
+  const agrees = async (page, terminal, rates) => {
+    assert.deepEqual(await column(page, 2), ranksOf(terminal));
+    assert.ok(await page.getByText(`Each cell is one combination; ${rates} req/s.`).isVisible());
+    const cells = [...(await picture(page, "Heat maps")).matchAll(/>([\d.]+)%</g)].map(([, percent]) => Number(percent));
+    const ranked = [...(await column(page, 3)), ...(await column(page, 4))].map(parseFloat);
+    assert.equal(cells.length, 12);
+    for (const list of [cells, ranked]) list.sort((a, b) => a - b);
+    cells.forEach((cell, i) => assert.ok(Math.abs(cell - ranked[i]) < 0.051, `${cells} and ${ranked}`));
+  };
+
+  const page = await report(folder, "grid.db");
+  await agrees(page, said, "the worst of 1, 20 and 100");
+  assert.ok(ranksOf(said).includes("threshold 2, interval 1m (current)"));
+  assert.ok((await page.locator(".kicker").textContent()).includes(/^\S+\/cart/m.exec(said)[0]));
+  assert.ok(await page.getByText(/^- (healthy service: .*)/m.exec(said)[1]).isVisible());
+
+  const busy = await succeeds(folder, `${sweep} --rps 100`);
+  assert.notDeepEqual(ranksOf(busy), ranksOf(said));
+  const only = await report(folder, "grid.db --only rps=100");
+  await agrees(only, busy, "100");
+  assert.ok((await only.locator("h1").innerText()).endsWith(ranksOf(busy)[0].replace(" (current)", "")));
+});
+
+test("an audit's timeline has a mark of its own for every deploy, and no false rollback on a bad one", async (t) => {
+  const stored = (name) => readFileSync(new URL(`../../tests/golden/stored/month-0.20.0.${name}`, import.meta.url));
+  const folder = folderOf(t, { "canary.yaml": stored("yaml").toString() });
+  writeFileSync(folder.path("history.db"), gunzipSync(stored("db.gz")));
+  await succeeds(folder, "audit canary.yaml --history history.db --runs 2000 --db audit.db");
+  const page = await report(folder, "audit.db");
+  // A deploy every two hours for 30 days; 0.20.0 fetched the newest 30, and so only two of the four bad ones.
+  assert.equal(await page.getByRole("table", { name: "Deploys" }).locator("tbody tr").count(), 32);
+  assert.ok(await page.getByText("are not replayed: 327.").isVisible());
+
+  await page.setContent(await picture(page, "Traffic, errors"));
+  const lanes = {
+    "you reverted it: 2": "rgb(31, 35, 40)",
+    "rolled back: 2": "rgb(130, 80, 223)",
+    "cannot tell: 2": "rgb(154, 103, 0)",
+    "promoted: 28": "rgb(26, 127, 55)",
+    "older and uneventful, not replayed: 327": "rgb(87, 96, 106)",
+  };
+  const strokes = await page.locator("path").evaluateAll((paths) =>
+    paths.map((path) => {
+      const { stroke, strokeWidth } = globalThis.getComputedStyle(path);
+      return { stroke, width: parseFloat(strokeWidth), d: path.getAttribute("d") };
+    }),
+  );
+  for (const [name, color] of Object.entries(lanes)) {
+    const lines = strokes.filter(({ stroke }) => stroke === color);
+    const marks = lines.flatMap(({ d }) => [...d.matchAll(/M([\d.]+),/g)].map(([, x]) => Number(x)));
+    assert.ok(await page.getByText(name, { exact: true }).isVisible(), name);
+    assert.equal(marks.length, Number(name.split(": ")[1]), name);
+    assert.ok(
+      marks.every((x, i) => i === 0 || x - marks[i - 1] > lines[0].width),
+      `${name}: marks overlap`,
+    );
+  }
+
+  const hasRedDots = (svg) =>
+    svg.locator("use").evaluateAll((all) => all.some((dot) => globalThis.getComputedStyle(dot).color === "rgb(207, 34, 46)"));
+  assert.equal(await hasRedDots(page), false);
+  await page.setContent(await picture(await report(folder, "history.db"), "Traffic, errors"));
+  assert.equal(await hasRedDots(page), true, "the stored audit of 0.20.0 has them");
 });

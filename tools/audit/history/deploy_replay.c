@@ -168,6 +168,10 @@ static void judge(const struct whatif_setup *of_canary, const struct primary_ser
     const struct history *own = r->deploy->history;
     struct whatif_setup s = *of_canary;
 
+    if (!r->deploy->is_fetched) {
+        r->why_not = "the history lacks its series; --refresh adds them";
+        return;
+    }
     if (!own || first_request(own) == own->count) {
         r->why_not = "it served no requests";
         return;
@@ -200,6 +204,23 @@ static void count(struct deploy_counts *c, const struct deploy_replay *r)
     c->unknown += r->why_not != NULL;
 }
 
+/*
+ * Move the deploys without own series from their first sample to their first request. The others
+ * tell how far that is at least, which is a slot if counters begin at 0 at the end of one.
+ */
+static void align_times(struct deploy_replays *all)
+{
+    struct deploy_replay *const end = all->items + all->list.count;
+    ms_t delay_ms = MS_NEVER;
+
+    for (const struct deploy_replay *r = all->items; r < end; r++)
+        if (r->deploy->history)
+            delay_ms = least(delay_ms, r->at_ms - r->deploy->pods.from_ms);
+    for (struct deploy_replay *r = all->items; r < end && delay_ms != MS_NEVER; r++)
+        if (!r->deploy->is_fetched)
+            r->at_ms = least(r->at_ms + delay_ms, r->deploy->pods.until_ms);
+}
+
 const struct deploy_replays *deploy_replay_all(struct past *p, struct whatif_setup *s,
                                                const struct primary_series *series, bool is_draft)
 {
@@ -218,8 +239,9 @@ const struct deploy_replays *deploy_replay_all(struct past *p, struct whatif_set
         struct deploy_replay *r = &all->items[i];
 
         *r = (struct deploy_replay){.deploy = &list.items[i], .at_ms = list.items[i].pods.from_ms};
-        if (i < deploy_list_first_replayed(&list)) {
-            r->why_not = "only the newest deploys are replayed";
+        r->is_skipped = !r->deploy->is_fetched && !deploy_list_wants_replay(&list, i, &s->history);
+        if (r->is_skipped) {
+            r->why_not = "it is older, and the service showed no fault";
             continue;
         }
         judge(s, series, r);
@@ -227,6 +249,7 @@ const struct deploy_replays *deploy_replay_all(struct past *p, struct whatif_set
             r->why_not = "no errors, and the latency is not known";
         count(&all->counts, r);
     }
+    align_times(all);
     return all;
 }
 

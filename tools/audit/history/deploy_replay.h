@@ -23,6 +23,7 @@ struct deploy_fault {
 struct deploy_replay {
     const struct listed_deploy *deploy;
     ms_t at_ms;          /* of its first request, or else of its first series */
+    bool is_skipped;     /* it is old and uneventful, and is not replayed */
     const char *why_not; /* there is no verdict; or NULL */
     double rolled_back;  /* the share of the replays */
     ms_t rollback_ms;    /* the median, from the first request */
@@ -30,9 +31,9 @@ struct deploy_replay {
     struct deploy_fault fault;
 };
 
-/* Counts of the deploys that were replayed, which are the newest of each service. */
+/* Counts of the deploys that were replayed. */
 struct deploy_counts {
-    size_t services, listed, replayed; /* `listed` includes the older ones */
+    size_t services, listed, replayed; /* `listed` includes the skipped ones */
     size_t reverted, reverted_stopped, others_stopped, unknown;
 };
 
@@ -48,8 +49,9 @@ static inline bool deploy_is_stopped(const struct deploy_replay *r)
 }
 
 /*
- * Replay the newest deploys of the setup's recorded history, which must be loaded. The result is in
- * the setup's arena. `is_draft` says that the Canary is the one that `init` would write.
+ * Replay the newest and the eventful deploys of the setup's recorded history, which must be
+ * loaded. The result is in the setup's arena. `is_draft` says that the Canary is the one that
+ * `init` would write.
  */
 const struct deploy_replays *deploy_replay_all(struct past *p, struct whatif_setup *s,
                                                const struct primary_series *series, bool is_draft);

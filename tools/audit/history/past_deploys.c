@@ -22,7 +22,8 @@ static cJSON *build_deploy(const struct listed_deploy *d)
     return build_object("replicaSet", build_str(d->pods.replica_set), "from",
                         kube_time_json(d->pods.from_ms), "until", kube_time_json(d->pods.until_ms),
                         "isReverted", build_bool(d->is_reverted), "hasHistory",
-                        build_bool(d->history != NULL), NULL);
+                        build_bool(d->history != NULL), "isFetched", build_bool(d->is_fetched),
+                        NULL);
 }
 
 int past_put_deploys(struct sqlite3 *db, struct arena *arena, const struct history_label *service,
@@ -85,7 +86,9 @@ static bool load_items(struct past *p, struct whatif_setup *s, const struct prim
             .pods = {.replica_set = or_abort(arena_strdup(s->arena, json_text(item, "replicaSet"))),
                      .from_ms = json_time(item, "from"),
                      .until_ms = json_time(item, "until")},
-            .is_reverted = json_bool(item, "isReverted", false)};
+            .is_reverted = json_bool(item, "isReverted", false),
+            /* 0.20.0 fetched only the newest, and did not store this. */
+            .is_fetched = json_bool(item, "isFetched", count - list->count < NEWEST_DEPLOYS)};
         if (d->pods.from_ms <= 0 || d->pods.until_ms <= d->pods.from_ms ||
             (json_bool(item, "hasHistory", false) && !load_history(p, s->arena, label, d)))
             return false;

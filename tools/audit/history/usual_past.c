@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/whatif/slots.h"
+
 /* The bound of one metric of the Canary. */
 struct limit {
     double ms;    /* 0 = it counts errors */
@@ -16,11 +18,6 @@ struct limit {
 static size_t coarse_slot(const struct history *h, uint32_t slot)
 {
     return (size_t)(slot * h->step_ms / RECURRENCE_SLOT_MS);
-}
-
-static bool has_data(const struct history *h, uint32_t slot)
-{
-    return history_column(h, HISTORY_REQUESTS)[slot] != HISTORY_GAP;
 }
 
 /* ---- finding the periods ---- */
@@ -47,7 +44,7 @@ static int mark_rare(const struct history *h, struct limit limit, size_t count, 
         return -ENOMEM;
     requests = values + count;
     for (uint32_t i = 0; i < h->count; i++)
-        if (has_data(h, i)) {
+        if (slot_has_data(h, i)) {
             values[coarse_slot(h, i)] += value_of(h, i, limit);
             requests[coarse_slot(h, i)] += all[i];
         }
@@ -121,12 +118,12 @@ static void make_usual(struct history *h, uint32_t column, const bool *is_rare)
     double parts = 0, wholes = 0, due = 0;
 
     for (uint32_t i = 0; i < h->count; i++)
-        if (has_data(h, i) && !is_rare[coarse_slot(h, i)]) {
+        if (slot_has_data(h, i) && !is_rare[coarse_slot(h, i)]) {
             parts += part[i];
             wholes += whole[i];
         }
     for (uint32_t i = 0; i < h->count; i++)
-        if (has_data(h, i) && is_rare[coarse_slot(h, i)]) {
+        if (slot_has_data(h, i) && is_rare[coarse_slot(h, i)]) {
             due += wholes > 0 ? whole[i] * (parts / wholes) : 0;
             part[i] = (uint32_t)due;
             due -= part[i];
@@ -139,7 +136,7 @@ static void make_means_usual(struct history *h, const bool *is_rare)
     double total_ms = 0, requests = 0;
 
     for (uint32_t i = 0; i < h->count; i++)
-        if (has_data(h, i) && !is_rare[coarse_slot(h, i)]) {
+        if (slot_has_data(h, i) && !is_rare[coarse_slot(h, i)]) {
             total_ms += timed[i] * history_mean_ms(h, i, i + 1);
             requests += timed[i];
         }

@@ -25,10 +25,33 @@ static bool may_follow_revert(const struct recorded_versions *all, const struct 
     return false;
 }
 
+/*
+ * Check whether the history lists its deploys, and no version came or went from four hours before
+ * the incident until the service was worse.
+ */
+static bool lists_no_release(const struct deploy_times *listed, const struct incident *x)
+{
+    const ms_t from_ms = x->time->from_ms - INCIDENT_AGE_MS;
+    const ms_t until_ms =
+        most(x->time->from_ms, incident_is_seen(x) ? x->period.worse_ms : 0) + DEPLOY_SLOW_START_MS;
+
+    for (size_t i = 0; i < listed->count; i++) {
+        const struct deploy_time d = listed->items[i];
+
+        if ((d.from_ms >= from_ms && d.from_ms <= until_ms) ||
+            (d.until_ms >= from_ms && d.until_ms <= until_ms))
+            return false;
+    }
+    /* Beside a primary, the list lacks the versions that were only canaries. */
+    return listed->is_listed && !listed->has_primary && x->history->start_ms <= from_ms;
+}
+
 enum incident_cause incident_cause_without_deploy(const struct recorded_versions *all,
                                                   const struct incident *x)
 {
-    return all && all->names_pods && !may_follow_revert(all, x) ? CAUSE_NO_RELEASE : CAUSE_UNKNOWN;
+    if (all && all->names_pods)
+        return may_follow_revert(all, x) ? CAUSE_UNKNOWN : CAUSE_NO_RELEASE;
+    return all && lists_no_release(&all->listed, x) ? CAUSE_NO_RELEASE : CAUSE_UNKNOWN;
 }
 
 bool incident_breaks_a_bound(const struct incident *x, const struct incident_figures *f)

@@ -8,9 +8,7 @@
 #define LULL_MS (3 * MINUTE_MS)  /* a restart of all pods leaves a shorter gap */
 #define LULL_SHARE 0.1                    /* of the usual requests */
 #define LULL_REQUESTS 20                  /* fewer may be missing by chance */
-#define SLOWER_MEAN 1.5                   /* times the usual one ... */
-#define SLOWER_SLOTS 5                    /* ... in so many slots in a row is no chance */
-#define MEAN_REQUESTS 100                 /* the mean of fewer may be so high by chance */
+#define SLOWER_SLOTS 5                    /* a worse mean in so many slots in a row is no chance */
 #define CLEAR_DEVIATIONS 5
 #define FEW_HITS 3
 #define SIGNALS_MAX (HISTORY_BOUNDS_MAX + 1)
@@ -38,30 +36,16 @@ static uint32_t least(uint32_t a, uint32_t b)
     return a < b ? a : b;
 }
 
-static bool has_data(const struct history *h, uint32_t slot)
-{
-    return history_column(h, HISTORY_REQUESTS)[slot] != HISTORY_GAP;
-}
-
 uint64_t incident_period_sum(const struct history *h, struct slots slots, uint32_t column)
 {
     uint64_t sum = 0;
 
     for (uint32_t i = slots.first; i < slots.end; i++)
-        sum += has_data(h, i) ? history_column(h, column)[i] : 0;
+        sum += slot_has_data(h, i) ? history_column(h, column)[i] : 0;
     return sum;
 }
 
 /* ---- worse than usual ---- */
-
-/*
- * Check whether `hits` exceeds `share` of `all` by more than chance explains, which is three
- * standard deviations plus two requests.
- */
-static bool is_clearly_above(double hits, double all, double share)
-{
-    return hits > share * all + 3 * stat_sqrt(share * all) + 2;
-}
 
 static double share_without_outliers(const struct history *h, const struct signal *s,
                                      struct slots slots, double limit)
@@ -69,7 +53,7 @@ static double share_without_outliers(const struct history *h, const struct signa
     double hits = 0, all = 0;
 
     for (uint32_t i = slots.first; i < slots.end; i++)
-        if (has_data(h, i) && !is_clearly_above(s->hits[i], s->all[i], limit)) {
+        if (slot_has_data(h, i) && !is_clearly_above(s->hits[i], s->all[i], limit)) {
             hits += s->hits[i];
             all += s->all[i];
         }
@@ -94,9 +78,9 @@ static void add_signal(struct search *x, struct slots before, uint32_t hits, uin
 
 static void add_signals(struct search *x, struct slots usual)
 {
-    add_signal(x, usual, HISTORY_FAILED, HISTORY_REQUESTS, 0.001);
+    add_signal(x, usual, HISTORY_FAILED, HISTORY_REQUESTS, ERRORS_MARGIN);
     for (uint32_t b = 0; b < x->h->bound_count; b++)
-        add_signal(x, usual, HISTORY_SLOWER + b, HISTORY_TIMED, 0.01);
+        add_signal(x, usual, HISTORY_SLOWER + b, HISTORY_TIMED, SLOW_MARGIN);
 }
 
 /*
@@ -116,8 +100,8 @@ static struct slots find_stretch(const struct history *h, const struct signal *s
 
         if (has_begun && i - found.end >= slots_of(h, CALM_MS))
             break;
-        hits += has_data(h, i) ? s->hits[i] : 0;
-        all += has_data(h, i) ? s->all[i] : 0;
+        hits += slot_has_data(h, i) ? s->hits[i] : 0;
+        all += slot_has_data(h, i) ? s->all[i] : 0;
         excess = hits - s->limit * all;
         if (!has_begun && excess <= 0) {
             hits = all = 0;
@@ -180,7 +164,7 @@ static struct slots find_slower_mean(const struct history *h, struct slots befor
 
 static bool is_bad_slot(const struct search *x, uint32_t slot)
 {
-    for (uint32_t i = 0; i < x->signal_count && has_data(x->h, slot); i++)
+    for (uint32_t i = 0; i < x->signal_count && slot_has_data(x->h, slot); i++)
         if (is_clearly_above(x->signals[i].hits[slot], x->signals[i].all[slot],
                              x->signals[i].limit))
             return true;
@@ -218,8 +202,8 @@ static struct tally tally_of(const struct history *h, const struct signal *s, st
     struct tally t = {0};
 
     for (uint32_t i = slots.first; i < slots.end; i++) {
-        t.hits += has_data(h, i) ? s->hits[i] : 0;
-        t.all += has_data(h, i) ? s->all[i] : 0;
+        t.hits += slot_has_data(h, i) ? s->hits[i] : 0;
+        t.all += slot_has_data(h, i) ? s->all[i] : 0;
     }
     return t;
 }
@@ -284,7 +268,7 @@ bool incident_period_is_worse(const struct history *h, struct slots slots,
     const double usual_ms = history_mean_ms(other, other_slots.first, other_slots.end);
     struct search usual = {.h = other};
 
-    add_signal(&usual, other_slots, HISTORY_FAILED, HISTORY_REQUESTS, 0.001);
+    add_signal(&usual, other_slots, HISTORY_FAILED, HISTORY_REQUESTS, ERRORS_MARGIN);
     return is_clearly_above((double)incident_period_sum(h, slots, HISTORY_FAILED),
                             (double)incident_period_sum(h, slots, HISTORY_REQUESTS),
                             usual.signals[0].limit) ||
@@ -341,7 +325,7 @@ static uint32_t lull_length(const struct history *h, uint32_t slot, uint32_t end
     const uint32_t *requests = history_column(h, HISTORY_REQUESTS);
     uint32_t i = slot;
 
-    while (i < end && (!has_data(h, i) || requests[i] < LULL_SHARE * usual))
+    while (i < end && (!slot_has_data(h, i) || requests[i] < LULL_SHARE * usual))
         i++;
     return i - slot;
 }
@@ -359,7 +343,7 @@ static ms_t find_vanishing(const struct history *h, const struct incident_period
     uint32_t longest = 0;
 
     for (uint32_t i = p->before.first; i < p->before.end; i++) {
-        const uint32_t length = has_data(h, i) ? lull_length(h, i, p->before.end, usual) : 0;
+        const uint32_t length = slot_has_data(h, i) ? lull_length(h, i, p->before.end, usual) : 0;
 
         longest = length > longest && i + length < p->before.end ? length : longest;
     }

@@ -5,8 +5,8 @@
 #ifndef COALMINE_AUDIT_INCIDENT_PERIOD_H
 #define COALMINE_AUDIT_INCIDENT_PERIOD_H
 
-#include "sim/models/history.h"
 #include "tools/audit/incident/incident_time.h"
+#include "tools/whatif/slots.h"
 
 #define INCIDENT_BEFORE_MS (60 * MINUTE_MS) /* tells how the old version behaves */
 #define INCIDENT_AFTER_MS (240 * MINUTE_MS) /* the recovery is looked for so long */
@@ -19,11 +19,6 @@ enum incident_end {
     INCIDENT_END_OF_DATA,      /* it goes on behind the time that was looked at */
     INCIDENT_END_ASSUMED,      /* nothing is clearly worse than before, so it is an hour long */
     INCIDENT_END_VERSION_GONE, /* the new version got no more requests */
-};
-
-/* The range [first, end) of a history's time slots. */
-struct slots {
-    uint32_t first, end;
 };
 
 struct incident_period {

@@ -11,6 +11,7 @@
 #include "tools/check/blind.h"
 #include "tools/whatif/first_errors.h"
 #include "tools/whatif/healthy_release.h"
+#include "tools/whatif/own_faults.h"
 
 /* A value of `flaw` in the JSON, which scripts may compare. The text gives the cure instead. */
 #define COUNTS_PRIMARY "its query counts the primary too"
@@ -227,15 +228,16 @@ static void add_change(struct strbuf *out, const struct subject *x)
 
 /* ---- sentences ---- */
 
-static void add_history(struct strbuf *out, const struct history *h, bool is_made_up)
+static void add_history(struct strbuf *out, const struct whatif_setup *s)
 {
-    struct history_sum sum = history_sum(h, 0, h->count);
+    const struct history *h = s->plan.model.history;
+    const struct history_sum sum = history_sum(own_faults_recorded(s), 0, h->count);
 
     strbuf_adds(out, "In ");
     backtest_add_span(out, backtest_data_ms(h));
     strbuf_addf(out, " with data, the %sservice had %.*f req/s and %.2f%% errors.",
-                is_made_up ? "synthetic " : "", mean_rps(h, &sum) < 10 ? 1 : 0, mean_rps(h, &sum),
-                100 * mean_errors(&sum));
+                is_synthetic(s) ? "synthetic " : "", mean_rps(h, &sum) < 10 ? 1 : 0,
+                mean_rps(h, &sum), 100 * mean_errors(&sum));
     if (h->scrape_ms > 0)
         strbuf_addf(out, " Today it is scraped every %s.", duration_text(h->scrape_ms).text);
     strbuf_addc(out, '\n');
@@ -412,9 +414,10 @@ static void add_number(struct strbuf *out, const char *before, const char *name,
     whatif_add_number(out, value);
 }
 
-static void add_history_json(struct strbuf *out, const struct history *h)
+static void add_history_json(struct strbuf *out, const struct whatif_setup *s)
 {
-    struct history_sum sum = history_sum(h, 0, h->count);
+    const struct history *h = s->plan.model.history;
+    const struct history_sum sum = history_sum(own_faults_recorded(s), 0, h->count);
     char from[KUBE_TIME_MAX], until[KUBE_TIME_MAX];
 
     kube_time_format(from, h->start_ms);
@@ -462,7 +465,7 @@ static void add_verdict_json(struct strbuf *out, const struct subject *x)
     const struct advice *safe = x->safe;
 
     if (x->entry->has_past)
-        add_history_json(out, x->setup->plan.model.history);
+        add_history_json(out, x->setup);
     strbuf_addf(out, ",\"fine\":%s,\"tooShort\":%s", fine[x->entry->verdict],
                 x->entry->verdict == VERDICT_TOO_SHORT ? "true" : "false");
     add_backtest_json(out, x->b, &x->entry->lost);
@@ -515,7 +518,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
     add_first_errors(&texts[RESULT_REMARKS], x);
     if (x->entry->has_past) {
         backtest_add_span(&texts[RESULT_DATA], backtest_data_ms(x->setup->plan.model.history));
-        add_history(details, x->setup->plan.model.history, is_synthetic(x->setup));
+        add_history(details, x->setup);
     }
     if (x->entry->has_past && x->entry->canary.is_first) {
         gains_describe(texts, x->setup->plan.model.history, x->b, &x->entry->lost);
