@@ -92,6 +92,16 @@ expect 3 'is damaged' audit shop/cart.yaml --history damaged.db -o wide
 "$coalmine" convert "$rollout" >converted.yaml 2>err
 expect 0 'check --argo' audit converted.yaml --since 1d --runs 100
 
+# the refusal of --set names the command that answers
+for words in '--db a.db' '--generate --history a.db --since 7d' '--rps 3'; do
+    # shellcheck disable=SC2086 # several words
+    expect 2 'no option --set' audit --set 'analysis.metrics[0].thresholdRange.min=99,98' shop --name cart -n prod $words
+    hint=$(grep '^  coalmine sweep ' <<<"$got")
+    got=$(PATH=${coalmine%/*}:$PATH sh -c "$hint" 2>&1) || fail "$hint: exit $?, said: $got"
+    [[ $got == *'min=98'* && $got == *'prod/cart'* ]] || fail "$hint: $got"
+    [[ $words == --rps* && $got == *' 3 req/s'* || $got == *'generated history'* ]] || fail "$hint: other traffic: $got"
+done
+
 # a namespace is given as to kubectl
 sed '/namespace: prod/d' shop/cart.yaml >plain.yaml
 expect 0 'prod/cart' audit plain.yaml -n prod --history a.db --runs 100

@@ -12,11 +12,15 @@
 #include "adapters/base/terminal.h"
 #include "adapters/base/words.h"
 #include "tools/args/rollout_args.h"
+#include "tools/args/set_hint.h"
 
 const struct option_spec common_options[] = {
     {.name = "help", .letter = 'h', .group = "General"},
     {.name = NULL},
 };
+
+/* `audit` reads on after --set, so that its refusal can name a whole command. */
+static const struct option_spec refused_set = {.name = "set", .value = "PATH=VALUES"};
 
 static const struct option_spec *option_next(const struct verb *verb, const struct option_spec *o)
 {
@@ -207,6 +211,8 @@ static int parse_long(struct args *a, const char *dashes, const char *word, int 
     size_t len = strcspn(word, "=");
     const struct option_spec *o = option_by_name(a->verb, word, len);
 
+    if (!o && part_is(word, len, "set") && strcmp(a->verb->name, "audit") == 0)
+        o = &refused_set;
     if (!o)
         return unknown_option(a, dashes, word, len);
     return option_take(a, o, word[len] == '=' ? word + len + 1 : NULL, argc, argv, i);
@@ -310,6 +316,9 @@ int args_parse(const struct verb *verb, int argc, const char *const *argv, struc
         if (args_has(&a, "help"))
             break;
     }
+    for (size_t i = 0; rc == 0 && i < a.option_count; i++)
+        if (a.options[i].option == &refused_set && !args_has(&a, "help"))
+            rc = set_hint_name_sweep(&a);
     if (rc == 0 && !args_has(&a, "help")) {
         tell_repeats(&a);
         if (a.value_count < verb->values_min)
