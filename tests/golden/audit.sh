@@ -185,6 +185,23 @@ rm url
 cluster=$!
 until_true test -s url || fail "no cluster: $(cat err)"
 expect 0 'In 1 service, a Canary would roll back a release with 100% errors' audit --kubeconfig bare --since 2d --runs 200
+kill "$cluster" && wait
+cat >rollout-crd.yaml <<'Y'
+{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: rollouts.argoproj.io},
+  spec: {group: argoproj.io, scope: Namespaced, names: {kind: Rollout, plural: rollouts},
+    versions: [{name: v1alpha1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}
+Y
+tail -n 1 web.yaml >service.yaml
+rm url
+"$coalmine" cluster --port 0 --apply prod.yaml --apply rollout-crd.yaml --apply service.yaml --write-kubeconfig argo >url 2>err &
+cluster=$!
+until_true test -s url || fail "no cluster: $(cat err)"
+jq -n '{apiVersion: "argoproj.io/v1alpha1", kind: "Rollout", metadata: {name: "web"}, spec: {replicas: 4, selector: {matchLabels: {app: "web"}},
+    template: {metadata: {labels: {app: "web"}, annotations: {"linkerd.io/inject": "enabled"}},
+        spec: {containers: [{name: "web", image: "web", ports: [{containerPort: 80}]}]}}}}' |
+    curl -fsS --noproxy '*' -o /dev/null -H 'Content-Type: application/json' --data-binary @- \
+        "$(grep -o 'http://[0-9.:]*' url)/apis/argoproj.io/v1alpha1/namespaces/prod/rollouts" || fail 'no Rollout'
+expect 0 'In 1 service, a Canary would roll back a release with 100% errors' audit --kubeconfig argo --since 2d --runs 200
 expect 0 '1 Canary against' audit web.yaml shop/cart.yaml --since 2d --runs 200
 expect 0 '1 Canary and 1 Deployment without one' audit web.yaml shop/cart.yaml --deployments --since 2d --runs 200
 

@@ -210,6 +210,45 @@ test_a_saved_history_knows_whether_a_release_preceded_an_incident() {
     answers guarded 1500 1 'No: ' # the list lacks the release that the Canary rejected then
 }
 
+test_an_argo_rollout_is_a_deployment_without_a_canary() {
+    local strategy='strategy: {canary: {steps: [{setWeight: 5}, {analysis: {templates: [{templateName: errors}]}}]}}'
+    figures() { # of the audit of the files
+        exits 0 "$coalmine" audit ./*.yaml --runs 100 "${fetch[@]}" --refresh -o json
+        jq -c '.canaries[] | del(.fromRollout, .file, .deploys.limits)' "$out"
+    }
+    around() { # API_VERSION KIND [LABEL]: a Service and an autoscaler
+        cat >around.yaml <<END
+{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop}, spec: {selector: {app: app${3-}}, ports: [{name: http, port: 80, targetPort: http}]}}
+---
+{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web, namespace: shop},
+  spec: {scaleTargetRef: {apiVersion: $1, kind: $2, name: web}, minReplicas: 9, maxReplicas: 20}}
+END
+    }
+    deployment web
+    around apps/v1 Deployment
+    figures >expected
+    jq -e '.firstCanary and .deploys.replayed == 8' expected
+
+    around argoproj.io/v1alpha1 Rollout ", rollouts-pod-template-hash: $(hash 9)"
+    sed -i "s|apps/v1, kind: Deployment|argoproj.io/v1alpha1, kind: Rollout|; s|replicas: 4,|& $strategy,|" app.yaml
+    figures | diff expected -
+    audit "${fetch[@]}"
+    says 'its steps and AnalysisTemplates are not simulated'
+    says 'An update that Argo Rollouts aborted counts as a revert.'
+    does_not_say 'coalmine convert'
+
+    deployment pods-of-web
+    sed -i 's/replicas: 4/replicas: 0/' app.yaml
+    echo "{apiVersion: argoproj.io/v1alpha1, kind: Rollout, metadata: {name: web, namespace: shop},
+  spec: {replicas: 4, workloadRef: {apiVersion: apps/v1, kind: Deployment, name: pods-of-web}, $strategy}}" >rollout.yaml
+    figures | diff expected -
+
+    canary web # a Rollout that has a Canary gets no second one
+    rm app.yaml
+    exits 0 "$coalmine" audit ./*.yaml --runs 100 "${fetch[@]}" --deployments -o json
+    equals "$(jq -c '[.canaries[].firstCanary]' "$out")" '[null]'
+}
+
 test_a_crash_loop_is_listed_without_a_verdict() {
     canary crash
     audit "${fetch[@]}"

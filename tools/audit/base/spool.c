@@ -124,6 +124,8 @@ const struct resource *spool_application_kind(size_t index)
                                              "Gateway", false};
     static const struct resource traefik = {"traefik.io", "v1alpha1", "ingressroutes",
                                             "IngressRoute", false};
+    static const struct resource rollouts = {"argoproj.io", "v1alpha1", "rollouts", "Rollout",
+                                             false};
     static const struct resource *const kinds[] = {&RESOURCE_DEPLOYMENT,
                                                    &RESOURCE_SERVICE,
                                                    &RESOURCE_HPA,
@@ -136,7 +138,8 @@ const struct resource *spool_application_kind(size_t index)
                                                    &RESOURCE_APISIX_ROUTE,
                                                    &RESOURCE_NAMESPACE,
                                                    &traefik,
-                                                   &gateways};
+                                                   &gateways,
+                                                   &rollouts};
 
     return index < sizeof kinds / sizeof *kinds ? kinds[index] : NULL;
 }
@@ -151,7 +154,7 @@ static bool is_needed(const struct spool *s, const struct document *doc)
     if (document_is(doc, "Canary"))
         return (!s->name || document_is_named(doc, s->name)) &&
                (!s->ns || strcmp(document_namespace(doc), s->ns) == 0);
-    return is_secret(kind) || strcmp(kind, "MetricTemplate") == 0 || strcmp(kind, "Rollout") == 0 ||
+    return is_secret(kind) || strcmp(kind, "MetricTemplate") == 0 ||
            strcmp(kind, KNOWN_SERIES_KIND) == 0;
 }
 
@@ -449,6 +452,37 @@ void spool_give_up(struct spool *s, size_t number, struct why_not why_not)
 }
 
 /* ---- Deployments without a Canary ---- */
+
+/*
+ * The statements that put Deployments in place of the Argo Rollouts. A Rollout's pods have its own
+ * name, also if its workloadRef takes their template from a Deployment.
+ */
+static const char *const replace_rollouts[] = {
+    "CREATE TABLE rollouts AS SELECT r.*, d.id AS workload, json_patch(json_patch(ifnull("
+    "json_extract(d.json, '$.spec'), '{}'), '{\"replicas\": 1}'), ifnull(json_extract(r.json, "
+    "'$.spec'), '{}')) AS spec FROM objects AS r LEFT JOIN objects AS d ON (d.kind, d.ns, d.name) "
+    "= ('Deployment', r.ns, json_extract(r.json, '$.spec.workloadRef.name')) WHERE r.kind = "
+    "'Rollout' AND json_extract(r.json, '$.apiVersion') GLOB 'argoproj.io/*' AND NOT EXISTS "
+    "(SELECT 1 FROM targets AS t WHERE t.ns = r.ns AND t.name IN (r.name, d.name))",
+    "DELETE FROM objects WHERE id IN (SELECT workload FROM rollouts)",
+    "INSERT INTO objects SELECT NULL, 'Deployment', ns, name, file, place, json_set(json, "
+    "'$.apiVersion', 'apps/v1', '$.kind', 'Deployment', '$.spec', json_remove(spec, '$.strategy', "
+    "'$.workloadRef')), origin FROM rollouts WHERE (ns, name) NOT IN (SELECT ns, name FROM objects "
+    "WHERE kind = 'Deployment') GROUP BY id",
+    "UPDATE objects SET json = json_set(json, '$.spec.scaleTargetRef.apiVersion', 'apps/v1', "
+    "'$.spec.scaleTargetRef.kind', 'Deployment') WHERE " IS_SCALER " AND json_extract(json, "
+    "'$.spec.scaleTargetRef.kind') = 'Rollout' AND (ns, " SCALED_NAME ") IN (SELECT ns, name FROM "
+    "rollouts)",
+    /* Argo adds this label to the selectors of a Rollout's Services. */
+    "UPDATE objects SET json = json_remove(json, '$.spec.selector.rollouts-pod-template-hash') "
+    "WHERE kind = 'Service' AND ns IN (SELECT ns FROM rollouts)",
+};
+
+void spool_replace_rollouts(struct spool *s)
+{
+    for (size_t i = 0; i < sizeof replace_rollouts / sizeof *replace_rollouts; i++)
+        run(s, begin(s, replace_rollouts[i]));
+}
 
 const char *spool_next_namespace(struct spool *s, struct arena *arena, const char *ns)
 {

@@ -68,6 +68,11 @@ void spool_give_up(struct spool *s, size_t number, struct why_not why_not);
 
 /* ---- Deployments without a Canary ---- */
 
+/*
+ * Add a Deployment for each Argo Rollout that has no Canary, and point its autoscaler and Services
+ * at it. Call this once, after all objects were added.
+ */
+void spool_replace_rollouts(struct spool *s);
 /* The first namespace after `ns` that has a Deployment, in the arena; NULL = none. */
 const char *spool_next_namespace(struct spool *s, struct arena *arena, const char *ns);
 /*

@@ -85,6 +85,9 @@ void gains_add_legend(struct strbuf *out, const struct audit *a)
         "Today, a person is assumed to revert such a release after %d minutes. Caught: at %g%% "
         "errors. The last two columns are the cost for healthy releases.",
         PERSON_MINUTES, 100 * a->budget.catch_errors);
+    if (a->gains.rollouts > 0)
+        strbuf_adds(out, " An Argo Rollout counts as a Deployment: its steps and AnalysisTemplates "
+                         "are not simulated, and may already stop such a release.");
     if (a->gains.too_short > 0)
         strbuf_addf(out, " The figures of %zu service%s rest on less than a day of data.",
                     a->gains.too_short, a->gains.too_short == 1 ? "" : "s");
