@@ -5,7 +5,7 @@
 
 bool is_one_of(const char *text, const char *const *words)
 {
-    while (*words && strcmp(text, *words) != 0)
+    while (*words && (**words != *text || strcmp(text, *words) != 0))
         words++;
     return *words != NULL;
 }

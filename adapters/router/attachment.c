@@ -37,7 +37,8 @@ bool attachment_next(const struct node *spec, size_t *cursor, struct attachment 
     return false;
 }
 
-bool attachment_selects(const struct node *spec, const char *kind, const struct node *labels)
+const struct node *attachment_selector(const struct node *spec, const char *kind,
+                                       const struct node *labels)
 {
     const struct node *list = node_get(spec, "targetSelectors");
 
@@ -46,9 +47,9 @@ bool attachment_selects(const struct node *spec, const char *kind, const struct 
 
         if (node_is(node_get(selector, "kind"), kind) &&
             label_selector_matches(label_selector_of(selector), labels))
-            return true;
+            return selector;
     }
-    return false;
+    return NULL;
 }
 
 static const char *const envoy_auth[] = {"apiKeyAuth", "authorization", "basicAuth", "extAuth",

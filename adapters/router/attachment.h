@@ -20,8 +20,9 @@ struct attachment {
  * policy's targetRefs. `*cursor` begins at 0. Returns false after the last one.
  */
 bool attachment_next(const struct node *spec, size_t *cursor, struct attachment *ret_attachment);
-/* Does the object with this spec select a route of this kind that has these labels? */
-bool attachment_selects(const struct node *spec, const char *kind, const struct node *labels);
+/* Find the selector in `spec` that matches a route of this kind with these labels, or NULL. */
+const struct node *attachment_selector(const struct node *spec, const char *kind,
+                                       const struct node *labels);
 
 /* A kind of policy that the operator, `check --cluster` and `init` look for. */
 struct attaching_kind {

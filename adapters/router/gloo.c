@@ -305,7 +305,7 @@ static void copy_protocol(struct call *c, cJSON *spec, const char *other_role)
     const cJSON *source;
 
     if (plan_get(c->plan, &RESOURCE_GLOO_UPSTREAM, other_name, &other) != 0)
-        all = gloo_upstreams_find(c->request);
+        all = gloo_upstreams_find(c->request, NULL);
     source = other ? other : gloo_upstreams_protocol(&all, c->port);
     for (const char *const *setting = gloo_protocol_settings; *setting != NULL; setting++)
         build_set(spec, *setting, build_copy(json_at(source, "spec", *setting, NULL)));

@@ -3,7 +3,7 @@
 #define COALMINE_ROUTER_GLOO_UPSTREAMS_H
 
 #include "adapters/router/router.h"
-#include "adapters/yaml/node.h"
+#include "adapters/router/takeover_files.h"
 
 #define GLOO_SELECTOR_HINT                                                                         \
     "first route to an Upstream of your own that has no selector (docs/guides/providers.md#gloo)"
@@ -11,15 +11,18 @@
 /* The settings that say how Gloo speaks to the pods, with NULL at the end. */
 extern const char *const gloo_protocol_settings[];
 
-/* Does an Upstream's `selector` ask for the value that only the target has for this label? */
-bool gloo_selector_misses_primary(const struct node *selector, const char *label,
-                                  const char *value);
+/* The place in a route that names an Upstream. */
+struct gloo_destination {
+    struct loss_object route;
+    const char *field;
+    struct gloo_destination *next;
+};
 
 struct gloo_upstream {
     const cJSON *object;
     bool is_discovered;
-    bool is_routed;    /* one of the user's routes leads to it */
-    bool stays_routed; /* and that route is not the one that the Canary replaces */
+    bool is_routed;                   /* one of the user's routes leads to it */
+    struct gloo_destination *staying; /* in the routes that the Canary does not replace */
     struct gloo_upstream *next;
 };
 
@@ -30,8 +33,13 @@ struct gloo_upstreams {
     struct arena *arena;
 };
 
-/* Find the Upstreams of the Canary's Service in all namespaces, and the routes to them. */
-struct gloo_upstreams gloo_upstreams_find(const struct router_request *q);
+/*
+ * Find the Upstreams of the Canary's Service in all namespaces, and the routes to them. With
+ * `files`, which may be NULL, also assume those that Gloo discovers, and leave `has_route`
+ * incomplete.
+ */
+struct gloo_upstreams gloo_upstreams_find(const struct router_request *q,
+                                          const struct takeover_files *files);
 void gloo_upstreams_release(struct gloo_upstreams *all);
 /*
  * Return the Upstream that shows how Gloo speaks to the Canary's port, or NULL if that is plain

@@ -494,3 +494,19 @@ bool reach_publishes(const cJSON *own, const cJSON *routes, struct strbuf *out)
     }
     return print_found(found, out);
 }
+
+bool reach_may_widen(const cJSON *own, const cJSON *routes)
+{
+    const cJSON *first = nullptr;
+
+    for (const cJSON *reach = routes->child; reach != nullptr; reach = reach->next) {
+        for (const cJSON *rule = nullptr; (rule = next_for_app(reach, own, rule)) != nullptr;) {
+            first = first ? first : rule;
+            if (json_get(rule, "parents") || json_get(rule, "when") ||
+                reach_adds_gateway(own, reach) ||
+                !json_equal(json_get(rule, "does"), json_get(first, "does")))
+                return true;
+        }
+    }
+    return false;
+}

@@ -75,5 +75,10 @@ bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other,
  * new gateway. Returns false if there are none.
  */
 bool reach_publishes(const cJSON *own, const cJSON *routes, struct strbuf *out);
+/*
+ * Can reach_spreads() or reach_publishes() be true? They cannot if all rules for the Canary's
+ * Service have the same settings, and apply at all gateways of `own`.
+ */
+bool reach_may_widen(const cJSON *own, const cJSON *routes);
 
 #endif

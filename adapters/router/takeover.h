@@ -2,13 +2,15 @@
  * adapters/router/takeover.h — what an application would lose to a Canary's route, and whether it
  * serves without the Canary (base/losses.h).
  *
- * The operator answers the reads from its caches, and `render` from the user's files.
+ * This is the only search for such losses. The operator answers the reads from its caches, and
+ * `render` from the user's files. `check` and `init` run it through takeover_files.h.
  */
 #ifndef COALMINE_ROUTER_TAKEOVER_H
 #define COALMINE_ROUTER_TAKEOVER_H
 
 #include "adapters/base/losses.h"
 #include "adapters/router/router.h"
+#include "adapters/router/takeover_files.h"
 
 struct takeover {
     const struct router_request *request;
@@ -19,6 +21,7 @@ struct takeover {
      * Service's name, and those that lead to the Service or share a host with the Canary.
      */
     const cJSON *routes;
+    const struct takeover_files *files; /* NULL, except in a review */
 };
 
 /* Do pods with these labels match the Service's selector? True if it has no selector. */

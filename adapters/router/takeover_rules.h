@@ -26,7 +26,35 @@ cJSON *takeover_list(const struct router_request *q, const struct resource *kind
 void takeover_add(const struct takeover_search *s, const struct loss_report *report,
                   const char *format, ...) __attribute__((format(printf, 3, 4)));
 
+/* ---- takeover_files.c ---- */
+
+/* The topics of keys. A policy has the kind that it attaches to as its topic. */
+#define KEY_ROUTE_TO_SERVICE "route to Service"
+#define KEY_ROUTE_TO_UPSTREAM "route to Upstream"
+#define KEY_ROUTE_AT_HOST "route at host"
+#define KEY_UPSTREAM_NAMED "Upstream named"
+#define KEY_UPSTREAM_OF_SERVICE "Upstream of Service"
+/* The name in the key of a policy that selects routes by their labels. No object has this name. */
+#define KEY_BY_LABELS "*"
+
+const struct takeover_object *takeover_find(const struct takeover_files *files, const char *ns,
+                                            const char *topic, const char *name);
+bool takeover_is_kind(const struct node *root, const struct resource *kind);
+/* Convert an object of the files to JSON, with a namespace. The caller frees the result. */
+cJSON *takeover_json_of(const struct takeover_object *o, const char *default_ns);
+/* Return the path from `root` to its part `wanted`, as for a loss's field, or NULL. */
+const char *takeover_field_of(struct arena *arena, const struct node *root,
+                              const struct node *wanted);
+
+/* ---- rules in other files ---- */
+
+bool takeover_has_attached_policies(const struct resource *route_kind);
 void takeover_find_policies(const struct takeover_search *s);
+/* As takeover_warn_of_move(), but read the policies with `q` if `files` is NULL. */
+void takeover_complete_edit(const struct router_request *q, const struct takeover_files *files,
+                            const cJSON *route, struct strbuf *edit);
+/* review.c: Add the losses for which the operator's router_may_take_over() refuses a Canary. */
+void router_review_refusals(const struct takeover_search *s);
 /* traefik.c: Does the Canary's port only imply h2c, while Traefik's default for it is TLS? */
 bool traefik_may_lose_tls(const struct router_request *q);
 /* service_found.c: Will Istio take a port for HTTP whose protocol it has detected so far? */

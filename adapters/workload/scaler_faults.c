@@ -111,7 +111,8 @@ static bool selects_apex(const struct scaler_setup *s, const char *query)
     return selects && !names_version(query, s->apex);
 }
 
-bool scaler_keeps_apex(const struct scaler_setup *s, const cJSON *triggers)
+/* Does the primary keep a query for the series that Traefik or Contour has for the apex Service? */
+static bool keeps_apex(const struct scaler_setup *s, const cJSON *triggers)
 {
     const cJSON *trigger;
 
@@ -130,18 +131,26 @@ bool scaler_has_idle_count(const cJSON *spec)
 
 void scaler_find_losses(const struct scaler_setup *s, const cJSON *scaled, struct losses *found)
 {
-    const char *name = json_text(json_get(scaled, "metadata"), "name");
+    const struct loss_object o = loss_object_of(scaled);
     const cJSON *spec = json_get(scaled, "spec");
 
-    if (scaler_keeps_apex(s, json_get(spec, "triggers")))
-        losses_add(found, LOSS_ALERTS, REASON,
-                   "in ScaledObject %s.%s, " APEX_QUERY_TEXT ": " APEX_QUERY_HINT_FORMAT, name,
-                   s->ns, s->apex);
+    if (keeps_apex(s, json_get(spec, "triggers"))) {
+        char *edit = build_text(APEX_QUERY_HINT_FORMAT, s->apex);
+
+        losses_report(found,
+                      &(struct loss_report){LOSS_ALERTS, REASON, "CM783", o, ".spec.triggers",
+                                            .edit = edit},
+                      "in ScaledObject %s.%s, " APEX_QUERY_TEXT, o.name, o.ns);
+        free(edit);
+    }
     if (scaler_has_idle_count(spec))
-        losses_add(found, LOSS_ALERTS, REASON,
-                   "with the idleReplicaCount of ScaledObject %s.%s, " IDLE_COUNT_TEXT
-                   ": use minReplicaCount alone",
-                   name, s->ns);
+        losses_report(found,
+                      &(struct loss_report){LOSS_ALERTS, REASON, "CM781", o,
+                                            ".spec.idleReplicaCount",
+                                            .edit = "use minReplicaCount alone",
+                                            .hint = "remove it, and use minReplicaCount alone"},
+                      "with the idleReplicaCount of ScaledObject %s.%s, " IDLE_COUNT_TEXT, o.name,
+                      o.ns);
 }
 
 void scaler_find_losses_of_copy(const struct scaler_setup *s, const cJSON *copy,

@@ -30,8 +30,6 @@ struct scaler_setup {
  * selects the target's series? For the triggers of a copy, that means that it kept such a query.
  */
 bool scaler_misses_trigger(const struct scaler_setup *s, const cJSON *triggers);
-/* Does the primary keep a query for the series that Traefik or Contour has for the apex Service? */
-bool scaler_keeps_apex(const struct scaler_setup *s, const cJSON *triggers);
 bool scaler_has_idle_count(const cJSON *spec);
 
 /* Add the faults of the target's ScaledObject, before a takeover. */

@@ -197,7 +197,7 @@ odd Deployment && sed -i 's/app: web/run: web/' "$work/odd.yaml" && expect 1 sel
 odd Deployment '' 'volumes: [{name: v, persistentVolumeClaim: {claimName: data}}],'
 expect 0 'it needs the access mode ReadWriteMany' "$work/odd.yaml"
 claim() { echo "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [$1]}}" >"$work/claim.yaml"; }
-claim ReadWriteOnce && expect 1 'cannot be shared between nodes' "$work/odd.yaml" "$work/claim.yaml"
+claim ReadWriteOnce && expect 1 'which is ReadWriteOnce: on another node the new one never starts' "$work/odd.yaml" "$work/claim.yaml"
 claim ReadWriteMany
 ! "$coalmine" init "$work/odd.yaml" "$work/claim.yaml" 2>&1 | grep 'claim data' || fail 'advice about a claim that can be shared'
 printf 'apiVersion: v1\nkind: [\n' >"$work/broken.yaml"

@@ -86,7 +86,7 @@ test_a_policy_on_a_route_of_another_name_is_named_until_it_names_both() {
     cp app.yaml without.yaml
     policy '{kind: HTTPRoute, name: front}'
     exits 1 "$coalmine" init app.yaml
-    says 'it must also name HTTPRoute web'
+    says 'let it, or a copy in namespace shop, name HTTPRoute web'
     says 'and SecurityPolicy login names HTTPRoute web, delete HTTPRoute front'
     canary
     exits 0 "$coalmine" check app.yaml canary.yaml
@@ -105,7 +105,7 @@ test_a_policy_that_selects_a_route_by_its_labels_is_named() {
     does_not_say SecurityPolicy
     sed -i 's/name: front,/& labels: {login: sso},/' app.yaml
     exits 1 "$coalmine" init app.yaml
-    says 'SecurityPolicy login is for HTTPRoute front'
+    says 'SecurityPolicy login.shop is for HTTPRoute front'
     says 'and SecurityPolicy login names HTTPRoute web, delete HTTPRoute front'
     canary
     exits 0 "$coalmine" check app.yaml canary.yaml
@@ -125,7 +125,7 @@ test_a_policy_on_a_named_rule_is_named() {
     policy '{kind: HTTPRoute, name: web, sectionName: admin}'
     exits 1 "$coalmine" init app.yaml
     says 'has the name admin on its rule for /admin'
-    says 'SecurityPolicy login is for rule admin of HTTPRoute web'
+    says 'SecurityPolicy login.shop is for rule admin of HTTPRoute web'
 }
 
 test_a_route_with_a_longer_path_keeps_its_policy() {
@@ -138,6 +138,68 @@ test_a_route_with_a_longer_path_keeps_its_policy() {
     says 'remove that rule; SecurityPolicy login attaches to it'
 }
 
+test_no_advice_removes_a_route_whose_policy_is_in_another_namespace() {
+    application
+    route front '{backendRefs: [{name: web, namespace: shop, port: 80}]}'
+    object gateway.envoyproxy.io/v1alpha1 SecurityPolicy login 'jwt: {}, targetRefs: [{kind: HTTPRoute, name: front}]'
+    object example.com/v1 Quota limit 'targetRef: {kind: HTTPRoute, name: front}'
+    sed -i -E '/kind: (HTTPRoute|SecurityPolicy|Quota), meta/s/namespace: shop/namespace: edge/; s/name: public/&, namespace: shop/' app.yaml
+    exits 1 "$coalmine" init app.yaml
+    says 'and a copy of SecurityPolicy login in namespace shop names HTTPRoute web and a copy of Quota limit'
+    canary
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says 'SecurityPolicy login.edge is for HTTPRoute front'
+    says 'SecurityPolicy login attaches to it, and a copy in namespace shop must first name HTTPRoute web; Quota limit attaches'
+    exits 1 "$coalmine" render app.yaml canary.yaml
+    object gateway.envoyproxy.io/v1alpha1 SecurityPolicy login 'jwt: {}, targetRefs: [{kind: HTTPRoute, name: web}]'
+    object example.com/v1 Quota limit 'targetRef: {kind: HTTPRoute, name: web}'
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says 'remove that route'
+    does_not_say 'attaches to it' && does_not_say CM737
+    exits 0 "$coalmine" render app.yaml canary.yaml
+}
+
+test_advice_to_split_a_route_names_its_policies() {
+    local warning='before you move a rule to another route, attach SecurityPolicy login to that route too'
+    application
+    route web "{$admin, timeouts: {request: 5s}, $to_web}, {$to_web}"
+    canary
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says CM722 && does_not_say 'before you move'
+    policy '{kind: HTTPRoute, name: web}'
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says "$warning"
+    exits 1 "$coalmine" render app.yaml canary.yaml
+    says "$warning"
+}
+
+# Print the file and line of each finding of this rule.
+places() { "$coalmine" check -o json ./*.yaml | jq -r --arg id "$1" '.findings[] | select(.id == $id) | "\(.file):\(.line)"' | xargs; }
+
+test_a_policy_is_reported_at_its_reference_whatever_the_files_lack() {
+    local edit
+    for edit in '' 's/, namespace: shop//' 's/namespace: shop/namespace: "${NS}"/' 's/^{apiVersion: flagger[^,]*,/& status: {phase: Succeeded},/'; do
+        : >app.yaml
+        object example.com/v1 Quota limit 'targetRefs: [
+          {kind: Service, name: web, sectionName: http},
+          {kind: HTTPRoute, name: web, sectionName: admin}]'
+        canary
+        sed -i "$edit" canary.yaml
+        [[ $edit != *NS* ]] || sed -i "$edit" app.yaml
+        equals "$(places CM720) $(places CM737)" './app.yaml:3 ./app.yaml:4'
+    done
+    canary '' linkerd
+    equals "$(places CM720)" ./app.yaml:3
+}
+
+test_a_policy_of_a_grpc_route_is_lost_to_an_http_route() {
+    application
+    object gateway.networking.k8s.io/v1 GRPCRoute calls "parentRefs: [{name: public}], hostnames: [shop.example.com], rules: [{$to_web}]"
+    policy '{kind: GRPCRoute, name: calls}'
+    canary
+    equals "$(places CM737)" ./app.yaml:9
+}
+
 test_an_object_of_any_kind_that_names_the_service_is_named() {
     application
     route web "{$to_web}"
@@ -145,8 +207,8 @@ test_an_object_of_any_kind_that_names_the_service_is_named() {
     object example.com/v1 Quota limit 'targetRef: {kind: Service, name: web}'
     object example.com/v1 Other knative 'targetRef: {group: serving.knative.dev, kind: Service, name: web}'
     exits 1 "$coalmine" init app.yaml
-    says 'TargetGroupConfiguration pods is for Service web'
-    says 'Quota limit is for Service web'
+    says 'TargetGroupConfiguration pods.shop is for Service web'
+    says 'Quota limit.shop is for Service web'
     does_not_say knative
 }
 

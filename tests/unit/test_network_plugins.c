@@ -1,6 +1,6 @@
 /* Calico's and the cluster-wide network policies stop a takeover that they would miss. */
 #include "adapters/workload/calico_selector.h"
-#include "tests/support/serving_world.h"
+#include "tests/support/serving_files.h"
 #include "tests/support/suite.h"
 
 #define POLICY(api, kind, metadata, spec)                                                          \
@@ -112,6 +112,15 @@ START_TEST(only_a_policy_that_means_the_target_stops_its_canary)
 }
 END_TEST
 
+START_TEST(check_warns_at_each_policy_that_the_operator_names)
+{
+    const struct meeting *m = &meetings[_i];
+
+    ck_assert_uint_eq(check_serving(m->policies, "podinfo-primary").in_objects,
+                      m->result != INSTALLS);
+}
+END_TEST
+
 START_TEST(selecting_both_values_ends_the_stop)
 {
     add_kinds();
@@ -185,6 +194,7 @@ static const struct test tests[] = {
     TEST_EACH(only_calicos_literal_terms_are_read, texts),
     GROUP("stops", .setup = start, .teardown = teardown),
     TEST_EACH(only_a_policy_that_means_the_target_stops_its_canary, meetings),
+    TEST_EACH(check_warns_at_each_policy_that_the_operator_names, meetings),
     TEST(selecting_both_values_ends_the_stop),
     TEST_TIMES(calicos_public_kinds_are_read_only_without_its_stored_ones, 2),
     TEST(a_missing_permission_stops_nothing),

@@ -1,7 +1,7 @@
 /* A new Canary copies what it can, stops for a proven loss, and reports the rest. */
 #include "adapters/router/attachment.h"
 #include "adapters/workload/policy_selectors.h"
-#include "tests/support/serving_world.h"
+#include "tests/support/serving_files.h"
 #include "tests/support/suite.h"
 
 #define OBJECT(api, kind, name, spec)                                                              \
@@ -25,6 +25,15 @@
 #define BY_LABEL "targetSelectors: [{kind: HTTPRoute, matchLabels: {tier: staff}}]"
 #define TLS(name, refs)                                                                            \
     OBJECT("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, "targetRefs: [" refs "]")
+#define PORT(service, port) "{kind: Service, name: " service ", sectionName: " port "}"
+#define SIDES(port) PORT("podinfo-primary", port) ", " PORT("podinfo-canary", port)
+#define AT_EDGE                                                                                    \
+    "---\n{apiVersion: v1, kind: Namespace, metadata: {name: edge}}\n"                             \
+    "---\n{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: shop, "     \
+    "namespace: edge}, spec: {parentRefs: [{name: web, namespace: test}], hostnames: "             \
+    "[shop.test], rules: [{backendRefs: [{name: podinfo, namespace: test, port: 80}]}]}}\n"        \
+    "---\n{apiVersion: gateway.envoyproxy.io/v1alpha1, kind: SecurityPolicy, metadata: {name: "    \
+    "login, namespace: edge}, spec: {jwt: {providers: []}, " FOR_ROUTE("shop") "}}\n"
 
 #define UPSTREAM(name, kube, more)                                                                 \
     OBJECT("gloo.solo.io/v1", "Upstream", name,                                                    \
@@ -116,7 +125,17 @@ static const struct meeting {
      HTTP_ROUTE("shop", "/") LOGIN(FOR_ROUTE("shop")) SECURITY("second", "jwt: {}, " FOR_ROUTE("podinfo"))},
     {STOPS, "SecurityPolicy login.test", "gatewayapi:v1", AT_WEB, "",
      HTTP_ROUTE("shop", "/") LOGIN(FOR_ROUTE("shop")) SECURITY("cors", "cors: {}, " FOR_ROUTE("podinfo"))},
+    {STOPS, "SecurityPolicy login.edge is for HTTPRoute shop", "gatewayapi:v1", AT_WEB, "", AT_EDGE},
+    {INSTALLS, "SecurityPolicy", "gatewayapi:v1", AT_WEB, "", AT_EDGE LOGIN(FOR_ROUTE("podinfo"))},
+    {STOPS, "SecurityPolicy login.test is for HTTPRoute podinfo", "gatewayapi:v1", AT_WEB ", apex: {labels: {tier: public}}", "",
+     HTTP_ROUTE("podinfo", "/") LOGIN(BY_LABEL)},
     /* policies of the Service */
+    {STOPS, "BackendTLSPolicy tls.test", "gatewayapi:v1", AT_WEB ", portName: https", "",
+     HTTP_ROUTE("podinfo", "/") TLS("tls", PORT("podinfo", "http") ", " SIDES("http"))},
+    {STOPS, "BackendTLSPolicy tls.test", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("podinfo", "/") TLS("tls", REF("Service", "podinfo")) TLS("admin", SIDES("admin"))},
+    {INSTALLS, "BackendTLSPolicy", "gatewayapi:v1", AT_WEB, "",
+     HTTP_ROUTE("podinfo", "/") TLS("tls", PORT("podinfo", "http") ", " SIDES("http"))},
     {ALERTS, "BackendTLSPolicy tls.test", "gatewayapi:v1", "gatewayRefs: [{group: '', kind: Service, name: podinfo}]", "",
      HTTP_ROUTE("shop", "/") TLS("tls", REF("Service", "podinfo"))},
     {STOPS, "BackendTLSPolicy tls.test", "gatewayapi:v1", AT_WEB, "",
@@ -172,6 +191,15 @@ START_TEST(a_new_canary_stops_only_for_a_proven_loss)
     run_until("Initialized");
     ck_assert_msg(opworld_events_hold(&w, m->said) == (m->result == ALERTS), "%.3000s",
                   strbuf_str(&w.log));
+}
+END_TEST
+
+START_TEST(check_warns_where_the_operator_stops_or_alerts)
+{
+    const struct meeting *m = &meetings[_i];
+
+    canary(m->provider, m->service, m->more);
+    ck_assert_uint_eq(check_serving(m->objects, m->said).warnings, m->result != INSTALLS);
 }
 END_TEST
 
@@ -633,6 +661,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("stops", .setup = start, .teardown = teardown),
     TEST_EACH(a_new_canary_stops_only_for_a_proven_loss, meetings),
+    TEST_EACH(check_warns_where_the_operator_stops_or_alerts, meetings),
     TEST_EACH(flaggers_profile_stops_for_none, meetings),
     TEST_TIMES(an_ab_rule_stops_only_if_its_route_is_older, 2),
     TEST(a_late_policy_is_reported_at_rest_and_stops_no_release),

@@ -3,6 +3,7 @@
 
 #include "adapters/base/resource.h"
 #include "adapters/base/words.h"
+#include "adapters/workload/policy_selectors.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 
@@ -110,6 +111,9 @@ void cross_read_foreign(struct cross *x, const char *kind, const struct node *ro
         like.guards = known[i].guards;
         like.plain = !known[i].expressions;
     }
+    if (like.guards && node_is(node_at(root, "metadata", "annotations", CANARY_ONLY_ANNOTATION, NULL),
+                               "true"))
+        return;
     /* A policy in Istio's root namespace applies to all namespaces. */
     if (strstr(version, ".istio.io/") && strcmp(cross_text(x, like.ns), "istio-system") == 0)
         like.ns = 0;

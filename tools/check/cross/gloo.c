@@ -1,17 +1,15 @@
 /*
- * What copy mode breaks behind Gloo: CM775 for an Upstream that loses its pods, CM776 for lost
- * HTTP/2 or TLS, and CM777 for a delegation that the Canary's RouteTable does not fit.
+ * What copy mode breaks behind Gloo: CM776 for lost HTTP/2 or TLS, and CM777 for a delegation that
+ * the Canary's RouteTable does not fit.
  */
 #include "adapters/base/json_build.h"
 #include "adapters/base/resource.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/protocol.h"
-#include "adapters/router/gloo_upstreams.h"
 #include "adapters/router/route_view.h"
 #include "tools/check/cross/cross.h"
 
 /* The topics of the keys in x->compared. A name completes each of them. */
-#define UPSTREAM_NAMED "Upstream named"
 #define UPSTREAM_OF_SERVICE "Upstream of Service"
 #define ROUTE_TO_UPSTREAM "route to Upstream"
 #define ROUTE_TO_TABLE "route to RouteTable"
@@ -62,11 +60,10 @@ void cross_read_gloo(struct cross *x, struct check *c, const struct node *root, 
     if (*name == '\0' || (!is_upstream && route != ROUTE_GLOO && route != ROUTE_GLOO_TABLE))
         return;
     o.name = cross_name(x, name);
-    o.root = cross_copy_node(x, root, line_base);
+    o.root = cross_keep_document(x, root, line_base);
     if (is_upstream) {
         const struct node *kube = node_at(root, "spec", "kube", NULL);
 
-        keep(x, o, UPSTREAM_NAMED, name);
         o.service_ns = cross_name(x, text_at(kube, "serviceNamespace"));
         keep(x, o, UPSTREAM_OF_SERVICE, text_at(kube, "serviceName"));
         return;
@@ -86,7 +83,6 @@ struct search {
     const struct canary_record *cd;
     const struct summary *service; /* or NULL */
     const char *canary, *apex;
-    bool writes_table; /* its provider is Gloo */
 };
 
 static const void *const *objects_for(const struct search *s, const char *topic, const char *name)
@@ -104,12 +100,6 @@ static bool means_namespace(const struct search *s, const struct compared *route
                             const char *written, uint32_t ns)
 {
     return same_namespace(*written ? cross_known_name(s->p->x, written) : route->ns, ns);
-}
-
-static bool is_replaced(const struct search *s, const struct compared *route)
-{
-    return s->writes_table && route_of(route->root) == ROUTE_GLOO_TABLE &&
-           route->name == s->cd->apex && same_namespace(route->ns, s->cd->ns);
 }
 
 /* Return the destination of `route` that is this Upstream, or NULL. `ns` 0 matches any. */
@@ -135,67 +125,6 @@ static void report(const struct search *s, enum rule_id rule, const struct compa
     use(s, route);
     check_find_about(s->p->c, caused_by(s->canary), check_rules[rule].severity, rule,
                      route->seat.file, at->line, at->col, ".spec", hint, what);
-}
-
-/* ---- selectors ---- */
-
-static bool misses_primary(const struct search *s, const struct node *selector)
-{
-    const struct summary *target = cross_target(s->p->x, s->cd);
-    const struct version_label label =
-        target ? cross_version_label(target) : (struct version_label){0};
-
-    return gloo_selector_misses_primary(selector, label.key, label.value);
-}
-
-/* Report the routes that keep leading to an Upstream if its `selector` misses the primary. */
-static void check_selector(const struct search *s, const char *upstream, uint32_t ns,
-                           const struct node *selector, const char *when)
-{
-    const void *const *routes = objects_for(s, ROUTE_TO_UPSTREAM, upstream);
-
-    for (const struct compared *route; (route = next_object(s, &routes)) != NULL;) {
-        const struct node *to = find_destination(s, route, upstream, ns);
-
-        if (to != NULL && !is_replaced(s, route) && misses_primary(s, selector))
-            report(s, CM775, route, to, GLOO_SELECTOR_HINT,
-                   check_text(s->p->c,
-                              "%sthe selector of Upstream %s misses the primary of Canary %s, so "
-                              "this route answers 503",
-                              when, upstream, s->canary));
-    }
-}
-
-static void check_upstreams(const struct search *s)
-{
-    const void *const *list = objects_for(s, UPSTREAM_OF_SERVICE, s->apex);
-
-    for (const struct compared *o; (o = next_object(s, &list)) != NULL;) {
-        use(s, o);
-        check_selector(s, cross_text(s->p->x, o->name), o->ns,
-                       node_at(o->root, "spec", "kube", "selector", NULL), "");
-    }
-}
-
-/*
- * Check the Upstreams that Gloo has discovered, unless they are among the objects. They are called
- * NAMESPACE-SERVICE-PORT, and keep the selector that the Service had first.
- */
-static void check_discovered(const struct search *s)
-{
-    const struct node *spec = node_get(s->service->root, "spec");
-    const char *ns = or_default(cross_text(s->p->x, s->cd->ns ? s->cd->ns : s->service->ns),
-                                s->p->x->default_ns);
-    const struct node *port;
-
-    for (size_t i = 0; (port = node_item(node_get(spec, "ports"), i)) != NULL; i++) {
-        const char *name = or_no_memory(
-            arena_printf(check_scratch(s->p->c), "%s-%s-%s", ns, s->apex, text_at(port, "port")));
-        const void *const *given = objects_for(s, UPSTREAM_NAMED, name);
-
-        if (next_object(s, &given) == NULL)
-            check_selector(s, name, 0, node_get(spec, "selector"), "before Gloo 1.22, ");
-    }
 }
 
 /* ---- HTTP/2 and TLS ---- */
@@ -314,18 +243,13 @@ void cross_check_gloo(struct pass *p, const struct canary_record *cd)
     struct search s = {.p = p,
                        .cd = cd,
                        .canary = cross_text(p->x, cd->name),
-                       .apex = cross_text(p->x, cd->apex),
-                       .writes_table = is_same_text(json_text(cd->reach, "kind"), "RouteTable")};
+                       .apex = cross_text(p->x, cd->apex)};
     const bool has_primary = !cd->in_place && !cd->is_worker && check_has_template(cd->target_kind);
 
-    if (!has_primary || (!s.writes_table && p->x->compared.count == 0))
+    if (!has_primary || !is_same_text(json_text(cd->reach, "kind"), "RouteTable"))
         return;
     s.service = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
-    check_upstreams(&s);
-    if (s.service != NULL)
-        check_discovered(&s);
-    if (s.writes_table)
-        check_delegations(&s);
-    if (s.writes_table && !json_get(cd->reach, "upstream"))
+    check_delegations(&s);
+    if (!json_get(cd->reach, "upstream"))
         check_protocol(&s);
 }

@@ -161,6 +161,12 @@ static const void **list_found(struct pass *p)
 const void *const *cross_around(struct pass *p, struct cross_index *index,
                                 const struct canary_record *cd, uint64_t key)
 {
+    return cross_around_in(p, index, cd, key, cd->ns);
+}
+
+const void *const *cross_around_in(struct pass *p, struct cross_index *index,
+                                   const struct canary_record *cd, uint64_t key, uint32_t ns)
+{
     static const void *const none[] = {NULL};
     struct entries all = {index->entries.items, NULL};
     const void *const *list;
@@ -172,10 +178,10 @@ const void *const *cross_around(struct pass *p, struct cross_index *index,
         qsort(all.at, index->entries.count, sizeof *all.at, compare_entries);
     index->is_sorted = true;
     p->x->found.count = 0;
-    add_around(p->x, all, cd, in_namespace(key, cd->ns ? cd->ns : ANY_NAMESPACE));
-    if (cd->ns)
+    add_around(p->x, all, cd, in_namespace(key, ns ? ns : ANY_NAMESPACE));
+    if (ns)
         add_around(p->x, all, cd, in_namespace(key, 0));
-    list = list_found(p);
+    list = p->x->found.count > 0 ? list_found(p) : NULL;
     return list ? list : none;
 }
 
