@@ -87,3 +87,63 @@ kn delete canary shop --cascade=foreground >/dev/null
 await 300 "the copies go with the primary" is 0 copies
 ! kn get deployment shop-primary >/dev/null 2>&1 || fail "the copies went before the primary"
 ok "the copies stay as long as the primary"
+
+# ---- an upgrade in the middle of a release that changes a selected label ----
+last=${LAST_RELEASE:-$("$root/scripts/build-last-release")} || { echo "skipped $ns: the last release cannot be built"; exit 77; }
+chart() { # VERSION: in the order of Helm
+    local web="{matchLabels: {app: web, helm.sh/chart: web-$1}}"
+    object networking.k8s.io/v1 NetworkPolicy web "podSelector: $web, ingress: [{from: [{podSelector: {matchLabels: {app: front}}}]}]"
+    object networking.k8s.io/v1 NetworkPolicy store "podSelector: {matchLabels: {app: store}}, ingress: [{from: [{podSelector: $web}]}]"
+    object policy/v1 PodDisruptionBudget web "maxUnavailable: 1, selector: $web"
+    deployment web "app:$1" | sed "s|{labels: {app: web}}|{labels: {app: web, helm.sh/chart: web-$1}}|"
+}
+# Print each different "BUDGETS POLICIES PEERS" that selects a pod of the primary.
+coverage() {
+    kn get pods,poddisruptionbudgets,networkpolicies -o json | jq -r '.items as $all |
+        def selects($labels): .matchLabels // empty | all(to_entries[]; $labels[.key] == .value) | select(.);
+        [$all[] | select(.kind == "Pod").metadata.labels | select(.app == "web-primary") as $labels |
+            [[$all[] | select(.kind == "PodDisruptionBudget").spec.selector | selects($labels)],
+             [$all[].spec.podSelector | selects($labels)], [$all[].spec.ingress[]?.from[]?.podSelector | selects($labels)]] |
+            map(length) | join(" ")] | unique[]'
+}
+# Note each write of a copy of web, until the drive ends.
+watch_copies() { # KIND
+    kubectl --kubeconfig "$config" -n "$ns" get "$1" -l coalmine.dev/policy-copy --watch-only --output-watch-events \
+        -o 'jsonpath={.type} {.object.kind}/{.object.metadata.name}{"\n"}' >>"$dir/copies" &
+    pids+=($!)
+}
+sample_until() { # PHASE
+    local until=$((SECONDS + 300))
+    until is "$1" phase web; do
+        want "what selects the primary's pods" "1 1 1" coverage
+        [ $SECONDS -lt "$until" ] || fail "web is not $1"
+        sleep 0.2
+    done
+    want "what selects the primary's pods" "1 1 1" coverage
+}
+steer() { "$build/coalmine" "$1" "$ns/web" --kubeconfig "$config" >"$dir/$1.log" 2>&1 || fail "$1"; }
+
+kn delete networkpolicy db >/dev/null
+stop "$operator"
+"$last" operator --kubeconfig "$mine" --namespace "$ns" --port "$("$cluster/free_port")" --metrics-server "$PROMETHEUS" 2>"$dir/last.log" &
+old=$!
+pids+=("$old")
+{ chart 1 && canary web kubernetes "iterations: 100"; } | apply
+phase_of 300 web Initialized
+[ "$(copies)" -gt 0 ] || { echo "skipped $ns: $("$last" --version) makes no copies to upgrade"; exit 77; }
+chart 2 | apply
+phase_of 120 web Progressing
+before=$(coverage)
+watch_copies poddisruptionbudgets
+watch_copies networkpolicies
+stop "$old"
+operator upgraded
+await 60 "the copies select the primary" is "1 1 1" coverage
+want "the phase after the upgrade" Progressing phase web
+steer abort
+sample_until Failed
+{ chart 3 && canary web kubernetes "iterations: 1"; } | apply
+sample_until Succeeded
+! grep -q DELETED "$dir/copies" || fail "a copy was deleted: $(grep DELETED "$dir/copies")"
+! grep -q ADDED "$dir/copies" || fail "a second copy was made: $(grep ADDED "$dir/copies")"
+ok "after the upgrade from $("$last" --version) (budgets, policies and peers: $before), each pod keeps one of each through a rollback and a promotion"
