@@ -46,7 +46,7 @@ test_status_selects_by_label() {
     exits 0 "$coalmine" status --kubeconfig config -l team=pay
     says 'there is no Canary with these labels'
     exits 2 "$coalmine" status --kubeconfig config -l team=cart shop/web
-    says 'either a name or --selector'
+    says 'either a name, --selector or --all'
 }
 test_status_names_what_replaces_wide_and_yaml() {
     exits 2 "$coalmine" status -o wide

@@ -66,10 +66,10 @@ says 0 '' report run.db --picture fleet --keep kept -o run.svg
 "$coalmine" cluster --port 0 --apply "$crd" --apply two.yaml --write-kubeconfig "$KUBECONFIG" >url &
 pid=$!
 until [ -s url ]; do kill -0 $pid || exit 1; sleep 0.1; done
-says 2 'either a release or --all' pause web --all
+says 2 'either a name, --selector or --all' pause web --all
 says 2 'all' abort --all
 says 0 '"sent":["default/web"]' pause --all -n default -o json
 says 0 'pause asked for 1 Canary; 1 needed no change' pause --all
 says 0 'pause asked for' pause default/web
-says 0 'default/web stays paused, because it was paused by name resume asked for 1 Canary' resume --all
+says 0 'default/web stays paused, because it was paused by name kube-system/web: resume asked for' resume --all
 says 1 'resume asked for 0 Canaries' resume --all

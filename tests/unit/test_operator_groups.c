@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/operator/command_send.h"
 #include "adapters/operator/pause_all.h"
+#include "tools/client/command_job.h"
 #include "tools/status/outlook.h"
 #include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
@@ -372,25 +374,22 @@ END_TEST
 /* ---- pause --all ---- */
 
 static const char *command;
-static int results[PAUSE_FAILED + 1];
-
-static void count_result(void *ctx, const char *ns, const char *name, enum pause_result result,
-                         const char *error)
-{
-    (void)ctx, (void)ns, (void)name, (void)error;
-    results[result]++;
-}
+static int results[COMMAND_FAILED + 1];
 
 static void send_to_all(struct opworld *v)
 {
-    const struct pause_all all = {.tasks = v->tasks,
-                                  .kube = v->kube,
-                                  .order = {.command = command, .now_ms = v->now_ms},
-                                  .on_result = count_result};
+    struct command_job job = {
+        .context = {v->kube, arena_new(0), {.command = command, .now_ms = v->now_ms}, false},
+        .tasks = v->tasks};
     struct kube_error error;
 
     memset(results, 0, sizeof results);
-    ck_assert_int_eq(pause_all_run(&all, &error), 0);
+    ck_assert_int_eq(command_job_select(&job, &(struct selection){0}, &error), 0);
+    command_job_send(&job);
+    for (size_t i = 0; i < job.count; i++)
+        results[job.items[i].plan.outlook]++;
+    command_job_release(&job);
+    arena_free(job.context.arena);
 }
 
 static void command_all_and_run(const char *name)
@@ -413,12 +412,12 @@ START_TEST(pause_all_holds_everything_and_resume_all_keeps_an_earlier_pause)
     opworld_run_for(&w, 25000);
     opworld_patch(&w, CANARIES "pay", COMMAND("pause"));
     command_all_and_run("pause");
-    ck_assert_int_eq(results[PAUSE_SENT], 2);
+    ck_assert_int_eq(results[COMMAND_FITS], 2);
     opworld_set_image(&w, "cart", "app:2");
     opworld_run_for(&w, 60000);
     ck_assert(weight_of("web") == 20 && is_in("cart", "Initialized"));
     command_all_and_run("resume");
-    ck_assert_int_eq(results[PAUSE_KEPT], 1);
+    ck_assert_int_eq(results[COMMAND_SPARED], 1);
     ck_assert(is_in("web", "Succeeded") && is_in("cart", "Succeeded") && weight_of("pay") == 20);
     recorded_teardown();
 }
@@ -445,7 +444,7 @@ START_TEST(pause_all_does_not_replace_an_abort)
         opworld_patch(&w, CANARIES "pay", COMMAND("abort"));
     command_all_and_run("pause");
     assert_all("Failed", 0);
-    ck_assert_int_eq(results[PAUSE_SENT], 3);
+    ck_assert_int_eq(results[COMMAND_FITS], 3);
     recorded_teardown();
 }
 END_TEST
@@ -486,7 +485,7 @@ START_TEST(a_freeze_outlasts_an_abort)
     abort_and_deploy_a_fix();
     ck_assert(is_in("web", "Failed"));
     command_all_and_run("resume");
-    ck_assert_int_eq(results[PAUSE_SENT], 3);
+    ck_assert_int_eq(results[COMMAND_FITS], 3);
     ck_assert(is_in("web", "Succeeded"));
     stop_recording();
     expect_all_the_same();
@@ -499,7 +498,7 @@ START_TEST(resume_all_waits_for_an_abort_in_a_freeze)
     freeze_a_release();
     abort_web(&w);
     command_all_and_run("resume");
-    ck_assert_int_eq(results[PAUSE_SENT], 3);
+    ck_assert_int_eq(results[COMMAND_FITS], 3);
     ck_assert(is_in("web", "Failed") && weight_of("web") == 0);
     opworld_set_image(&w, "web", "app:3");
     opworld_run_for(&w, 200000);

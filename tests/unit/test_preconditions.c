@@ -3,6 +3,7 @@
  * precondition of every request, so the tests here reach the writes that no other quick test does.
  */
 #include "adapters/operator/pause_all.h"
+#include "tools/client/command_job.h"
 #include "testbed/story/preconditions.h"
 #include "tests/support/serving_world.h"
 #include "tests/support/suite.h"
@@ -113,21 +114,17 @@ static int abort_first(void *self, const struct http_request *req, struct http_r
     return code;
 }
 
-static void expect_sent(void *ctx, const char *ns, const char *name, enum pause_result result,
-                        const char *error)
-{
-    (void)ctx, (void)ns, (void)name;
-    ck_assert_msg(result != PAUSE_FAILED, "%s", error);
-}
-
 static void send_to_all(struct opworld *v)
 {
-    const struct pause_all all = {.kube = v->kube,
-                                  .order = {.command = command_for_all, .now_ms = v->now_ms},
-                                  .on_result = expect_sent};
+    struct command_job job = {
+        .context = {v->kube, arena_new(0), {.command = command_for_all, .now_ms = v->now_ms}, false}};
     struct kube_error error;
 
-    ck_assert_int_eq(pause_all_run(&all, &error), 0);
+    ck_assert_int_eq(command_job_select(&job, &(struct selection){0}, &error), 0);
+    command_job_send(&job);
+    ck_assert_msg(job.items->plan.outlook != COMMAND_FAILED, "%s", job.items->plan.why);
+    command_job_release(&job);
+    arena_free(job.context.arena);
 }
 
 static void command_all(const char *command)

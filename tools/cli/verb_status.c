@@ -17,6 +17,7 @@
 #include "tools/cli/verbs.h"
 #include "tools/client/held_deployments.h"
 #include "tools/client/rollout_find.h"
+#include "tools/client/selection.h"
 #include "tools/client/status_print.h"
 #include "tools/client/status_wait.h"
 #include "tools/client/unseen_pushes.h"
@@ -45,7 +46,8 @@ struct view {
     int64_t pods_ms;             /* when they were listed; 0 = its Canary has changed since */
     /* As it was read with the pods. */
     struct target_version target;
-    struct rollout_name rollout; /* name NULL = all */
+    struct selection selection;
+    struct rollout_name rollout; /* the only name; name NULL = a list */
     const char *ns;              /* NULL = all */
     struct cond changed;
     bool has_news; /* since the last drawing began, which may wait for the pods */
@@ -272,7 +274,8 @@ static cJSON *read_answer(struct view *v, int64_t now_ms)
         return read_detail(v, now_ms);
     rows = build_list(NULL);
     for (size_t i = 0; (entry = kube_cache_at(v->canaries, i)) != NULL; i++)
-        build_append(rows, read_row(v, entry, now_ms));
+        if (selection_may_have(&v->selection, entry->ns, entry->name))
+            build_append(rows, read_row(v, entry, now_ms));
     turns_name_ahead_in_rows(rows);
     return rows;
 }
@@ -312,11 +315,31 @@ static void name_held_deployments(struct view *v)
     const struct kube_entry *entry;
     struct kube_error unused;
 
-    if (args_has(v->args, "watch") || args_has(v->args, "selector"))
+    if (args_has(v->args, "watch") || v->selection.labels || v->selection.name_count > 1)
         return;
     for (size_t i = 0; (entry = kube_cache_at(v->canaries, i)) != NULL; i++)
         (void)held_note_canary(&held, kube_cache_look(v->canaries, entry));
     (void)held_print(&held, v->kube, &unused);
+}
+
+/* Report each named Canary that does not exist, and return an exit code. */
+static int report_missing(struct view *v)
+{
+    int rc = EXIT_YES;
+
+    for (size_t i = 0; i < v->selection.name_count; i++) {
+        const struct rollout_name *name = &v->selection.names[i];
+        cJSON *canary = kube_cache_read(v->canaries, name->ns, name->name);
+
+        if (!canary) {
+            fprintf(stderr, "coalmine status: there is no Canary %s/%s\n", name->ns, name->name);
+            if (!args_has(v->args, "watch"))
+                (void)rollout_hint_at_nearest(v->kube, v->arena, name);
+            rc = EXIT_INPUT;
+        }
+        json_free(canary);
+    }
+    return rc;
 }
 
 static int show_one(struct view *v, const struct client_status_form *form)
@@ -324,10 +347,7 @@ static int show_one(struct view *v, const struct client_status_form *form)
     cJSON *detail = read_with_gates(v, form->now_ms);
 
     if (!detail) {
-        fprintf(stderr, "coalmine status: there is no Canary %s/%s\n", v->ns, v->rollout.name);
-        if (!args_has(v->args, "watch"))
-            (void)rollout_hint_at_nearest(v->kube, v->arena,
-                                          &(struct rollout_name){v->ns, v->rollout.name});
+        (void)report_missing(v);
         name_held_deployments(v);
         return EXIT_INPUT;
     }
@@ -336,14 +356,15 @@ static int show_one(struct view *v, const struct client_status_form *form)
     return EXIT_YES;
 }
 
-static int print_names(const struct view *v)
+static int print_names(struct view *v)
 {
     for (size_t i = 0; i < kube_cache_count(v->canaries); i++) {
         const struct kube_entry *entry = kube_cache_at(v->canaries, i);
 
-        printf("%s/%s\n", entry->ns, entry->name);
+        if (selection_may_have(&v->selection, entry->ns, entry->name))
+            printf("%s/%s\n", entry->ns, entry->name);
     }
-    return EXIT_YES;
+    return report_missing(v);
 }
 
 static int show_all(struct view *v, const struct client_status_form *form)
@@ -353,14 +374,12 @@ static int show_all(struct view *v, const struct client_status_form *form)
     if (!args_has(v->args, "watch"))
         v->unseen = unseen_pushes_find(v->kube, v->canaries, v->ns);
     rows = read_with_gates(v, form->now_ms);
-    if (json_count(rows) == 0)
-        fprintf(stderr, "there is no Canary %sin %s%s\n",
-                args_has(v->args, "selector") ? "with these labels " : "",
-                v->ns ? "namespace " : "this cluster", v->ns ? v->ns : "");
+    if (json_count(rows) == 0 && v->selection.name_count == 0)
+        selection_say_empty(&v->selection);
     print(v, rows, false, form);
     json_free(rows);
     name_held_deployments(v);
-    return EXIT_YES;
+    return report_missing(v);
 }
 
 static bool is_ready(const struct view *v)
@@ -443,7 +462,7 @@ static bool open_caches(struct view *v)
     struct kube_cache_options canaries = {
         .watch = {.resource = &RESOURCE_CANARY,
                   .ns = v->ns,
-                  .label_selector = args_get(v->args, "selector", NULL),
+                  .label_selector = v->selection.labels,
                   .page_size = 500},
         .on_change = on_change,
         .on_synced = on_synced,
@@ -471,14 +490,15 @@ static int look(struct view *v)
 {
     struct http_options proxies = proxies_of_environment();
     struct tasks *tasks;
+    int rc;
 
     proxies.http2 = true;
-    v->config = config_of_environment(v->args, v->arena, &proxies);
-    if (!v->config)
-        return EXIT_INPUT;
-    v->ns = v->rollout.name                       ? rollout_namespace(&v->rollout, v->config)
-            : args_has(v->args, "all-namespaces") ? NULL
-                                                  : args_get(v->args, "namespace", NULL);
+    rc = selection_read(v->args, v->arena, &proxies, &v->config, &v->selection);
+    if (rc != EXIT_YES)
+        return rc;
+    v->ns = v->selection.ns;
+    if (v->args->value_count == 1)
+        v->rollout = *v->selection.names;
     v->http = loop_http_new(v->loop, &proxies);
     v->kube = v->http ? kube_client_new(v->config, v->http, loop_clock(v->loop), NULL) : NULL;
     if (!v->kube || !open_caches(v))
@@ -497,13 +517,8 @@ static int look(struct view *v)
 static int show_status(const struct args *args)
 {
     struct view v = {.args = args, .arena = arena_new(0), .loop = loop_new(NULL), .rc = EXIT_WORLD};
-    int rc = EXIT_WORLD;
+    const int rc = v.arena && v.loop ? look(&v) : EXIT_WORLD;
 
-    if (v.arena && v.loop)
-        rc = args->value_count > 0 ? rollout_find(args, v.arena, args->values[0], &v.rollout)
-                                   : EXIT_YES;
-    if (rc == EXIT_YES)
-        rc = look(&v);
     keys_close();
     json_free(v.pods);
     json_free(v.unseen);
@@ -520,8 +535,8 @@ static int show_status(const struct args *args)
 
 static int run(const struct args *args)
 {
-    if (args_has(args, "selector") && args->value_count > 0)
-        return usage_error(args, "give either a name or --selector");
+    if (selection_check(args, REACH_ANY) != EXIT_YES)
+        return EXIT_USAGE;
     if (args_has(args, "wait") || args_has(args, "timeout") || args_has(args, "version"))
         return status_wait(args);
     return show_status(args);
@@ -529,7 +544,7 @@ static int run(const struct args *args)
 
 const struct verb verb_status = {
     .name = "status",
-    .usage = "[OPTION]... [[NAMESPACE/]NAME]",
+    .usage = "[OPTION]... [[NAMESPACE/]NAME]...",
     .options =
         (const struct option_spec[]){
             {.name = "watch", .letter = 'w'},
@@ -540,6 +555,7 @@ const struct verb verb_status = {
              .letter = 'n',
              .value = "NAME",
              .fallback = "all; of a name without one, the context's"},
+            {.name = "all"},
             {.name = "all-namespaces", .letter = 'A'},
             {.name = "selector", .letter = 'l', .value = "LABELS"},
             OUTPUT_OPTION("text|json|name"),
@@ -548,7 +564,7 @@ const struct verb verb_status = {
             {.name = NULL},
         },
     .values_min = 0,
-    .values_max = 1,
+    .values_max = SIZE_MAX,
     .prints = PRINTS_PROSE,
     .run = run,
 };

@@ -16,6 +16,7 @@
 #include "adapters/manifest/group.h"
 #include "adapters/operator/command_result.h"
 #include "adapters/operator/stored.h"
+#include "tools/client/command_guards.h"
 #include "tools/status/audience.h"
 #include "tools/status/outlook.h"
 
@@ -27,7 +28,8 @@ bool command_patience(const struct args *args, int64_t *ret_ms)
     return duration_option(args, "timeout", args_has(args, "wait") ? "30s" : "5s", ret_ms);
 }
 
-bool command_is_open(const cJSON *canary, const struct command_order *order)
+/* Check whether `order` is still pending in the Canary's command annotation. */
+static bool command_is_open(const cJSON *canary, const struct command_order *order)
 {
     const char *text = canary_command(canary);
     cJSON *wish = json_parse(text, strlen(text), NULL);
@@ -56,15 +58,16 @@ static bool is_newer(const cJSON *event, const cJSON *than)
 }
 
 /*
- * List the Canary's Events with the reason Command. Returns NULL if they cannot be listed. The
- * caller frees the list.
+ * List the Canary's Events with the reason Command, or without `name` those of all Canaries. Returns
+ * NULL if they cannot be listed. The caller frees the list.
  */
 static cJSON *list_answers(struct kube_client *kube, struct arena *arena, const char *ns,
                            const char *name)
 {
     const struct kube_list_options options = {
         .field_selector =
-            arena_printf(arena, "involvedObject.kind=Canary,involvedObject.name=%s", name)};
+            name ? arena_printf(arena, "involvedObject.kind=Canary,involvedObject.name=%s", name)
+                 : "involvedObject.kind=Canary,reason=Command"};
     cJSON *events = build_list(NULL);
     struct kube_error unused;
 
@@ -273,6 +276,9 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
         a.said = advice_complete(arena, a.said, canary, "");
     a.is_replaced = !a.answered && !command_is_open(canary, order);
     a.rolls_back = !a.answered && !a.is_replaced && event_text_is_rollback(a.said);
+    a.knows_pause = state_annotation_text(canary) != NULL;
+    a.is_paused = canary_will_be_paused(canary);
+    a.has_failed = is_same_text(a.phase, "Failed") || memory_read(canary).rolling_back;
     a.still_serves = is_same_text(a.phase, "Failed") &&
                      json_int(json_get(canary, "status"), "canaryWeight", 0) > 0;
     a.promotes = a.is_done && event_text_is_promotion_by_person(a.said);

@@ -11,6 +11,8 @@ struct command_answer {
     bool is_done;       /* it is known to be carried out */
     bool taken;         /* the operator has begun, however long the pods will take */
     bool rolls_back;    /* an abort has begun its rollback, which has not ended */
+    bool has_failed;    /* the release is rolled back, or is rolling back */
+    bool knows_pause, is_paused; /* the profile flagger-1.44 stores no pause */
     bool still_serves;  /* the failed version has kept traffic, because the primary is not ready */
     bool promotes;      /* a promotion has begun, and skips the rest of the analysis */
     bool is_replaced;   /* by another command */
@@ -28,10 +30,11 @@ struct command_answer {
  * Read from --wait and --timeout how long to wait for an answer. Returns false after a usage error.
  */
 bool command_patience(const struct args *args, int64_t *ret_ms);
-/* Check whether `order` is still pending in the Canary's command annotation. */
-bool command_is_open(const cJSON *canary, const struct command_order *order);
 
-/* The newest Event that answers an earlier command, or NULL. The caller frees it. */
+/*
+ * Return the newest Event that answers an earlier command, or NULL. The caller frees it. `name`
+ * NULL means any Canary, and `ns` NULL any namespace.
+ */
 cJSON *command_last_answer(struct kube_client *kube, struct arena *arena, const char *ns,
                            const char *name);
 

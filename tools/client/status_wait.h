@@ -1,12 +1,12 @@
-/* tools/client/status_wait.h — `coalmine status NAME --wait`: a pipeline waits for the verdict. */
+/* tools/client/status_wait.h — `coalmine status --wait`: a pipeline waits for the verdicts. */
 #ifndef COALMINE_CLIENT_STATUS_WAIT_H
 #define COALMINE_CLIENT_STATUS_WAIT_H
 
 #include "tools/args/args.h"
 
 /*
- * Wait for the verdict on a version. Progress goes to stderr, and the verdict to stdout. Returns
- * the exit code.
+ * Wait for the verdict on the version of each selected Canary, or for the first rejection. Progress
+ * goes to stderr, and the verdicts to stdout. Returns the exit code.
  */
 int status_wait(const struct args *args);
 

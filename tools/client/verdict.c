@@ -11,7 +11,8 @@
 const char *verdict_name(enum verdict verdict)
 {
     static const char *const names[] = {"none",     "promoted", "rejected",
-                                        "replaced", "reverted", "refused"};
+                                        "replaced", "reverted", "refused",
+                                        "no-replicas"};
 
     return names[verdict];
 }
@@ -239,6 +240,8 @@ static enum verdict judge(struct look *l)
     if (o->is_rejected && o->waiting.what == FOR_RETRY && has_waited(l, NOTICE_MS) &&
         status_names(l, "lastAppliedSpec", l->a->version.revision))
         return rejected(l); /* after an abort, new configs start no release */
+    if (o->waiting.what == FOR_REPLICAS && l->target->has_no_replicas)
+        return say(l, VERDICT_NO_REPLICAS, "it is analysed once it is scaled up");
     if (!in_sync_is_fresh(l))
         return VERDICT_NONE;
     if (o->has_diverged)

@@ -15,7 +15,8 @@ enum verdict {
     VERDICT_REJECTED,
     VERDICT_REPLACED,
     VERDICT_REVERTED,
-    VERDICT_REFUSED /* it cannot be released */
+    VERDICT_REFUSED,    /* it cannot be released */
+    VERDICT_NO_REPLICAS /* in in-place mode, it is analysed once it has pods */
 };
 const char *verdict_name(enum verdict verdict);
 

@@ -36,6 +36,7 @@ struct reading {
     struct kube_client *kube;
     const cJSON *target; /* if it is at hand, nothing is requested */
     struct strbuf images;
+    bool has_no_replicas;
     bool has_failed; /* an object may exist, and cannot be read */
 };
 
@@ -53,6 +54,7 @@ static int get_object(void *self, const struct resource *resource, const char *n
     r->has_failed |= code != 0 && code != -ENOENT;
     if (code != 0 || r->images.len > 0)
         return code;
+    r->has_no_replicas = json_int(json_get(*ret_object, "spec"), "replicas", 1) == 0;
     cJSON_ArrayForEach(container,
                        json_at(*ret_object, "spec", "template", "spec", "containers", NULL))
     {
@@ -105,6 +107,7 @@ static struct target_version read_version(struct reading reading, const cJSON *c
         snprintf(version.images, sizeof version.images, "%s", strbuf_str(&reading.images));
     else
         *version.revision = '\0';
+    version.has_no_replicas = reading.has_no_replicas;
     if (with_configs && *version.revision)
         read_configs(&q, &version);
     diags_release(&diags);
