@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/denial.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/secrets.h"
 #include "adapters/base/words.h"
@@ -64,7 +65,7 @@ static const char *read_key(struct arena *arena, struct kube_client *kube, const
     struct kube_error error = {0};
     cJSON *object = NULL;
 
-    *reterr = "the load tester asks for a signature, but names no Secret with its key";
+    *reterr = DENIED_KEY_UNNAMED;
     if (!slash || !is_name(secret, (size_t)(slash - secret)) ||
         !is_name(slash + 1, strlen(slash + 1)))
         return NULL;
@@ -77,19 +78,11 @@ static const char *read_key(struct arena *arena, struct kube_client *kube, const
         return key;
     /* A missing Secret and another kind of Secret get one text, so that it reveals no names. */
     if (error.reason == KUBE_OK || error.reason == KUBE_NOT_FOUND)
-        *reterr =
-            arena_printf(arena,
-                         "the load tester's key is not in the Secret %s of this cluster; apply "
-                         "its chart again, or give it a token if it runs in another cluster",
-                         secret);
+        *reterr = arena_printf(arena, DENIED_KEY_MISSING, secret);
     else if (error.reason == KUBE_FORBIDDEN)
-        *reterr = arena_printf(arena,
-                               "signing for the load tester needs permission to get the Secret %s; "
-                               "grant that, or give the load tester a token",
-                               secret);
+        *reterr = arena_printf(arena, DENIED_KEY_FORBIDDEN, secret);
     else
-        *reterr = arena_printf(arena, "cannot read the load tester's key in the Secret %s: %s",
-                               secret, error.message);
+        *reterr = arena_printf(arena, DENIED_KEY_UNREAD, secret, error.message);
     *reterr = or_no_memory(*reterr);
     return NULL;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/base/credential.h"
+#include "adapters/base/denial.h"
 #include "adapters/base/pattern.h"
 #include "adapters/base/words.h"
 #include "adapters/hook/signature.h"
@@ -157,10 +158,9 @@ bool is_served(const struct loadtester *l, const struct caller *who, const char 
 static const char *missing_proof(const struct loadtester *l, const struct caller *who)
 {
     if (!uses_key(l))
-        return "Unauthorized: the load tester serves only localhost; install it with its chart, or "
-               "start it with --key-file, --token or --address";
+        return "Unauthorized: " DENIED_NOT_LOCAL;
     if (who->key.secret == NULL)
-        return "Unauthorized: the load tester cannot read its --key-file; restart it";
+        return "Unauthorized: " DENIED_KEY_FILE;
     if (who->has_signed)
         return "Unauthorized: the signature is wrong or has expired; if a proxy changes the path, "
                "or the load tester runs in another cluster, give it a token";

@@ -9,8 +9,6 @@
 
 #include <stdbool.h>
 
-#define SHARING_SETTING "the chart's value sharedNamespaces (--shared-namespaces)"
-
 /* `more` is the option --shared-namespaces: names with commas between them, or NULL. */
 bool namespace_is_shared(const char *ns, const char *more);
 /* Check whether a MetricTemplate brings credentials. The arguments describe its spec.provider. */

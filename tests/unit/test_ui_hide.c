@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/denial.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/last_check.h"
 #include "tests/support/processes.h"
@@ -53,6 +54,22 @@ static const struct {
     {CONDITION("Held", "GateDown", "made-up"), "(hidden)"},
     {CONDITION("Held", "Metrics", "made-up"), "(hidden)"},
     {CONDITION("Held", "Uncheckable", "made-up"), "(hidden)"},
+    {CONDITION("Held", "Uncheckable", "metric template errors.ops: made-up"),
+     "\"metric template errors.ops: (hidden)\""},
+    {CONDITION("Held", "Uncheckable",
+               "alert provider chat.ops: its credentials are not shared; add made-up to it"),
+     "chat.ops: its credentials are not shared; add ops to the chart's value sharedNamespaces"},
+    {CONDITION("Held", "Denied", "webhook load test: made-up " DENIED_NAMESPACE " made-up"),
+     "\"webhook load test: " DENIED_NAMESPACE "\""},
+    {CONDITION("Held", "Denied",
+               "metric errors: Get http://localhost:15000/made-up: this is a port of the "
+               "operator's own pod; add --allow-loopback=15000 made-up"),
+     "\"metric errors: this is a port of the operator's own pod; add --allow-loopback=15000 to"},
+    {CONDITION("Held", "Denied",
+               "webhook load: cannot read the load tester's key in the Secret made-up: made-up"),
+     "webhook load: cannot read the load tester's key in the Secret (hidden): (hidden)"},
+    {CONDITION("Held", "GateDown", "webhook made-up: " DENIED_TOKEN), "\"" DENIED_TOKEN},
+    {CONDITION("Held", "Metrics", "metric template made-up.made-up: made-up"), "\"(hidden)\""},
     {CONDITION("Held", "Paused", "paused by ann"), "paused by ann"},
     {CONDITION("Held", "Canary", "exceeded quota"), "exceeded quota"},
     {CONDITION("Routed", "RouteRefused", "invalid regex made-up"), "problem RouteRefused"},
@@ -75,6 +92,8 @@ END_TEST
 /* ---- Events and the last check ---- */
 
 #define HALT "Halt web.shop advancement external check smoke failed "
+#define DENIED "Halt web.shop advancement until this is allowed: "
+#define MISSING "deployment web.shop get query error: deployments.apps \"web\" not found"
 #define COMBINED "(combined from similar events): "
 
 static const struct {
@@ -86,6 +105,11 @@ static const struct {
     {COMBINED "new words: made-up", 11, COMBINED "new words: (hidden)"},
     {"new words: 12", 13, "new words: 12"},
     {"made-up", 0, "(hidden)"},
+    {DENIED "webhook smoke: made-up", sizeof DENIED - 1, DENIED "webhook smoke: (hidden)"},
+    {DENIED "webhook smoke: " DENIED_TOKEN " made-up", sizeof DENIED - 1,
+     DENIED "webhook smoke: " DENIED_TOKEN},
+    {MISSING, 0, MISSING},
+    {MISSING " made-up", 0, "(hidden)"},
     /* of Flagger, or of an operator before 0.20 */
     {HALT "made-up: made-up", -1, HALT "(hidden)"},
     {"Halt web.shop advancement external check renamed failed made-up", -1, "(hidden)"},

@@ -21,6 +21,7 @@
 #include "tools/client/status_print.h"
 #include "tools/client/status_wait.h"
 #include "tools/client/unseen_pushes.h"
+#include "tools/status/actions.h"
 #include "tools/terminal/keys.h"
 #include "tools/status/detail.h"
 #include "tools/status/pods.h"
@@ -40,6 +41,7 @@ struct view {
     struct kube_client *kube;
     struct kube_cache *canaries, *events;
     struct open_gates *gates;
+    bool gate_has_opened; /* the one that blocks the named release; asked with its pods */
     bool gates_changed;
     cJSON *unseen;               /* of a list that is not watched; see unseen_pushes.h */
     cJSON *pods;                 /* of the one rollout */
@@ -216,7 +218,10 @@ static cJSON *read_detail(struct view *v, int64_t now_ms)
             json_free(v->pods);
             v->pods = pods_build(&o, v->kube);
             v->target = target_version_read(v->kube, canary);
+            v->gate_has_opened = gate_has_opened(&o, v->kube);
         }
+        if (v->gate_has_opened)
+            obstacles_name_open_gate(&o);
         pods_name_holder(&o, v->pods);
         obstacles_compare_target(&o, &v->target);
         turns_name_ahead(&o, &(struct members_source){.canaries = v->canaries});

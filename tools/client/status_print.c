@@ -7,6 +7,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/time.h"
 #include "tools/client/status_words.h"
 
 #define NAME_COLUMNS 40u
@@ -51,6 +52,10 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
         status_add_sentence(out, waits, json_text(row, "namespace"), json_text(row, "name"));
     else
         status_add_next(out, row, now_ms);
+    if (json_str(row, "waitEndsAt")) {
+        strbuf_adds(out, ", ");
+        status_add_end_of_wait(out, json_time(row, "waitEndsAt") - now_ms);
+    }
     status_add_open_gates(out, row, out->len > before ? "; " : "");
     if (json_str(row, "change")) {
         strbuf_adds(out, out->len > before ? "; " : "");
@@ -58,6 +63,7 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
         add_short_change(out, json_text(row, "change"));
         strbuf_adds(out, json_bool(row, "cancelled", false) ? " was cancelled" : "");
         strbuf_adds(out, json_bool(row, "byPerson", false) ? ", promoted by a person" : "");
+        strbuf_adds(out, json_bool(row, "fewRequests", false) ? ", passed on few requests" : "");
     }
 }
 

@@ -10,6 +10,7 @@
 #include "adapters/base/time.h"
 #include "adapters/flight/why.h"
 #include "engine/duration.h"
+#include "engine/units.h"
 #include "tools/terminal/line_wrap.h"
 
 void status_add_duration(struct strbuf *out, int64_t ms)
@@ -21,6 +22,16 @@ void status_add_duration(struct strbuf *out, int64_t ms)
         strbuf_adds(out, duration_text(s / unit_s * unit_s * 1000).text);
     else
         strbuf_addf(out, "%dd", (int)(s / 86400));
+}
+
+void status_add_end_of_wait(struct strbuf *out, int64_t left_ms)
+{
+    strbuf_adds(out, left_ms > 0 ? "at most " : "until its next check");
+    if (left_ms <= 0)
+        return;
+    /* Long times are cut to whole minutes, but a limit must be rounded up. */
+    status_add_duration(out, left_ms + (left_ms > 2 * MINUTE_MS ? MINUTE_MS - 1 : 0));
+    strbuf_adds(out, " more");
 }
 
 void status_add_sentence(struct strbuf *out, const char *sentence, const char *ns, const char *name)

@@ -14,6 +14,8 @@
 
 /* Append a duration, rounded down to one unit. Use days from two days on, as kubectl does. */
 void status_add_duration(struct strbuf *out, int64_t ms);
+/* Append the limit of a wait that the clock ends. The first check after that time ends it. */
+void status_add_end_of_wait(struct strbuf *out, int64_t left_ms);
 /* Append `before` and a text like "gates a, b are open for every release", if any gate is open. */
 void status_add_open_gates(struct strbuf *out, const cJSON *row, const char *before);
 /* Append what happens next, such as "next check in 7s; next: 50%, in 29m". */

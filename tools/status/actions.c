@@ -5,6 +5,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/operator/command_advice.h"
+#include "adapters/operator/pause_all.h"
 #include "adapters/operator/stored.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
@@ -185,12 +186,30 @@ const char *action_instead(const struct outlook *o, enum action a)
     return command_advice(commands[a], why, o->status.phase, &o->memory);
 }
 
+/* Add to the `effect` of abort, promote or retry what becomes of a pause, if that may surprise. */
+static const char *with_pause(const struct outlook *o, enum action a, const char *effect)
+{
+    const bool is_frozen = has_freeze_mark(o->object);
+    const char *then = is_frozen ? "it ends the freeze for this Canary" : NULL;
+
+    if (a == ACTION_ABORT)
+        then = is_frozen ? "the freeze stays, so no new release begins until it is resumed"
+                         : "it ends the pause";
+    return o->memory.paused && then ? arena_printf(o->arena, "%s; %s", or_no_memory(effect), then)
+                                    : effect;
+}
+
 static const char *pause_effect(const struct outlook *o)
 {
     if (!phase_moves(o->status.phase))
         return "no new release begins until it is resumed";
     if (o->canary.spec.in_place && outlook_promotes(o))
         return "Kubernetes goes on replacing the old pods; no new release begins until it is "
+               "resumed";
+    if (o->status.phase == PHASE_FINALISING)
+        return "the new version keeps all traffic; the release ends only when it is resumed";
+    if (outlook_promotes(o))
+        return "the primary goes on changing to the new version; the release ends only when it is "
                "resumed";
     if (audience_now(o))
         return "traffic stays as it is, and checks stop until it is resumed";
@@ -213,17 +232,21 @@ const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)
 {
     switch (a) {
     case ACTION_PROMOTE:
-        return promote_effect(o);
+        return with_pause(o, a, promote_effect(o));
     case ACTION_ABORT:
-        return abort_effect(o);
+        return with_pause(o, a, abort_effect(o));
     case ACTION_RETRY:
-        return outlook_follows_group(o) ? "releases this version alone, without its group"
-                                        : "starts the failed version again, from 0%";
+        return with_pause(o, a,
+                          outlook_follows_group(o)
+                              ? "releases this version alone, without its group"
+                              : "starts the failed version again, from 0%");
     case ACTION_PAUSE:
         return pause_effect(o);
     case ACTION_RESUME:
         if (!phase_moves(o->status.phase))
             return "new releases begin again";
+        if (outlook_promotes(o) || o->status.phase == PHASE_FINALISING)
+            return "goes on with the promotion";
         return audience_now(o) ? "goes on with the next check"
                                : arena_printf(o->arena, "goes on from %d%% with the next check",
                                               spec_share(&o->canary.spec, o->weight));

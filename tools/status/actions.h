@@ -55,6 +55,8 @@ struct gate_answer {
 };
 /* Ask the load tester for the state of a gate, and wait a few seconds for the answer. */
 struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate);
+/* Ask whether the gate that blocks the release is open by now. Returns false if none blocks it. */
+bool gate_has_opened(const struct outlook *o, struct kube_client *kube);
 /* Describe all that opening or closing a gate does. A load tester keeps one gate for a Canary. */
 const char *gate_effect(const struct outlook *o, uint32_t gate, bool open);
 /*

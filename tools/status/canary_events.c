@@ -3,10 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/event_text.h"
 #include "adapters/base/held.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/kube/events.h"
+#include "adapters/manifest/targets.h"
 #include "adapters/operator/stored.h"
 #include "engine/num.h"
 
@@ -117,4 +119,19 @@ void canary_events_add(struct canary_events *events, struct arena *arena,
     items[place] = *one;
     events->items = items;
     events->count++;
+}
+
+bool says_target_is_missing(const struct spec *spec, const char *message)
+{
+    const struct target_traits *kind = target_traits(spec->target_kind);
+    const char *group = kind->resource->group;
+    struct strbuf error = STRBUF_INIT;
+    bool is_same;
+
+    strbuf_addf(&error, "%s %s.%s get query error: %s%s%s \"%s\" not found", kind->noun,
+                spec->target_name, spec->ns, kind->resource->plural, *group ? "." : "", group,
+                spec->target_name);
+    is_same = strcmp(event_text_without_prefix(message), strbuf_str(&error)) == 0;
+    strbuf_release(&error);
+    return is_same;
 }

@@ -5,6 +5,7 @@
 
 #include "adapters/base/arena.h"
 #include "adapters/kube/cache.h"
+#include "engine/spec.h"
 
 struct canary_event {
     int64_t at_ms, first_ms;
@@ -44,5 +45,7 @@ bool canary_events_trim(void *ctx, cJSON *event);
  * dot.
  */
 size_t canary_events_name_length(const char *event_name);
+/* Is this message, to its last byte, the operator's error for a target that does not exist? */
+bool says_target_is_missing(const struct spec *spec, const char *message);
 
 #endif

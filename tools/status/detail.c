@@ -18,13 +18,6 @@
 
 /* ---- what was, and what comes ---- */
 
-/* Does the release go on at the holder's `until`? Otherwise that time is a deadline. */
-static bool ends_by_itself(const struct outlook *o)
-{
-    return o->holder.kind == HOLDER_METRIC && o->holder.until_ms > 0 &&
-           (o->waiting.what == FOR_MORE_REQUESTS || o->waiting.what == FOR_LATE_DATA);
-}
-
 static cJSON *build_holder(const struct outlook *o)
 {
     const struct holder *h = &o->holder;
@@ -35,7 +28,7 @@ static cJSON *build_holder(const struct outlook *o)
                         build_text_or_null(h->name), "answer", build_text_or_null(h->answer),
                         "since", build_time(h->since_ms), "until", build_time(h->until_ms),
                         "advice", build_text_or_null(h->advice), "endsByItself",
-                        ends_by_itself(o) ? build_bool(true) : NULL, "promoteSkips",
+                        outlook_wait_ends_ms(o) > 0 ? build_bool(true) : NULL, "promoteSkips",
                         o->waiting.what == FOR_OLD_ERRORS ? build_bool(true) : NULL, NULL);
 }
 
@@ -54,7 +47,8 @@ static cJSON *build_release(const struct outlook *o, const cJSON *record)
                         build_copy(json_get(record, "after")), "configs",
                         build_copy(json_get(record, "configs")), "result",
                         build_text_or_null(json_str(record, "result")), "byPerson",
-                        build_copy(json_get(record, "byPerson")), NULL);
+                        build_copy(json_get(record, "byPerson")), "fewRequests",
+                        build_copy(json_get(record, "fewRequests")), NULL);
 }
 
 /*
@@ -142,6 +136,7 @@ struct actor {
     struct access_memory *rights; /* NULL = nothing is allowed */
     const char *silent_path;      /* of a load tester that has not answered, or NULL */
     struct gate_answer silence;   /* the result for each gate of that load tester */
+    bool is_let_through;          /* the gate that the release waits for is open by now */
 };
 
 static bool may(const struct actor *who, const struct outlook *o, enum action a, uint32_t gate)
@@ -201,6 +196,7 @@ static void add_gate(cJSON *list, const struct outlook *o, struct actor *who, ui
     const enum gate_state state = got.state;
     const char *name = o->canary.spec.analysis.hooks[gate].name;
 
+    who->is_let_through |= state >= GATE_OPEN_ONCE && gate == outlook_closed_gate(o);
     for (enum action a = ACTION_OPEN; a <= ACTION_CLOSE; a++) {
         bool needless = a == ACTION_OPEN ? state >= GATE_OPEN_ONCE : state == GATE_CLOSED;
 
@@ -335,11 +331,11 @@ static cJSON *build_abort_command(const struct outlook *o)
                       shell_word(spec->name).text);
 }
 
-cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct access_memory *rights)
+/* Build all details but the actions. */
+static cJSON *build_facts(const struct outlook *o, struct kube_client *kube)
 {
     const struct spec *spec = &o->canary.spec;
     struct telling tell = {.o = o, .kube = kube};
-    struct actor who = {.kube = kube, .rights = rights};
     cJSON *row = build_row(o);
 
     build_set(row, "version", build_str(o->release));
@@ -349,7 +345,6 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
         build_set(row, "holder", build_holder(o));
         build_set(row, "timeline", build_list(NULL));
         build_set(row, "steps", build_list(NULL));
-        build_set(row, "actions", build_actions(o, &who));
         build_set(row, "yaml", build_str(yaml_of(o)));
         return row;
     }
@@ -378,9 +373,21 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
     build_set(row, "holder", build_holder(o));
     build_set(row, "timeline", build_timeline(&tell));
     build_set(row, "steps", build_steps(o));
-    build_set(row, "actions", build_actions(o, &who));
     build_set(row, "yaml", build_str(yaml_of(o)));
     return row;
+}
+
+cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct access_memory *rights)
+{
+    struct actor who = {.kube = kube, .rights = rights};
+    cJSON *actions = build_actions(o, &who), *detail;
+    struct outlook now = *o;
+
+    if (who.is_let_through)
+        obstacles_name_open_gate(&now);
+    detail = build_facts(&now, kube);
+    build_set(detail, "actions", actions);
+    return detail;
 }
 
 /*

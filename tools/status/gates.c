@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
+#include "adapters/base/denial.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/url.h"
 #include "adapters/base/words.h"
@@ -153,6 +155,12 @@ static bool cancels_other_approval(const struct outlook *o, uint32_t gate, const
            strcmp(json_str_or(answer, "onlyAt", part), part) != 0;
 }
 
+/* Has the load tester itself answered 403, as it does for a namespace that it does not serve? */
+static bool is_unserved(const struct kube_error *error)
+{
+    return error->code == 403 && error->vague && ends_with(error->message, "Forbidden");
+}
+
 struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate)
 {
     const struct hook_spec *hook = &o->canary.spec.analysis.hooks[gate];
@@ -180,6 +188,12 @@ struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, u
         got.is_silent = true;
         got.warning = "the load tester does not answer in time; if the gate does not open, check "
                       "that the load tester runs and that its NetworkPolicy admits the API server";
+    } else if (is_unserved(&error)) {
+        got.warning = DENIED_NAMESPACE;
+    } else if (error.code == 401 && error.vague) {
+        got.warning = DENIED_TOKEN;
+    } else if (error.code == 401 || error.code == 403) {
+        got.warning = arena_printf(o->arena, "the gate's state cannot be read: %s", error.message);
     } else {
         got.warning = "the load tester does not report its gates; if it is Flagger's, it opens "
                       "them for every release, so upgrade it to Coalmine's";
@@ -188,6 +202,13 @@ struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, u
     json_free(body);
     kube_client_free(hurried);
     return got;
+}
+
+bool gate_has_opened(const struct outlook *o, struct kube_client *kube)
+{
+    const uint32_t gate = outlook_closed_gate(o);
+
+    return action_fits(o, ACTION_OPEN, gate) && gate_ask(o, kube, gate).state >= GATE_OPEN_ONCE;
 }
 
 /*
@@ -251,6 +272,8 @@ int gate_turn(const struct outlook *o, struct kube_client *user, struct kube_cli
     if (path && challenge.secret)
         path = with_signature(o->arena, own, challenge, path, action_name(a), body, reterr);
     rc = path ? kube_post_path(user, path, body, NULL, reterr) : -EINVAL;
+    if (rc != 0 && is_unserved(reterr))
+        snprintf(reterr->message, sizeof reterr->message, DENIED_NAMESPACE);
     json_free(body);
     return rc;
 }

@@ -2,7 +2,8 @@
  * tools/status/hide.h — what the operator's dashboard withholds from viewers without a login.
  *
  * Nothing here guesses what a password looks like. The values that a Canary hands on, and the
- * responses that its Events and status quote, are removed as they enter the dashboard.
+ * responses that its Events and status quote, are removed as they enter the dashboard. Of a
+ * denial, its subject and our own sentence stay (adapters/base/denial.h).
  */
 #ifndef COALMINE_STATUS_HIDE_H
 #define COALMINE_STATUS_HIDE_H

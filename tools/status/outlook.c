@@ -13,6 +13,7 @@
 #include "adapters/manifest/salvage.h"
 #include "adapters/operator/stored.h"
 #include "engine/hurry.h"
+#include "engine/least.h"
 #include "engine/pace.h"
 #include "sim/run.h"
 #include "tools/status/hide.h"
@@ -223,6 +224,18 @@ static bool waits_only_for_pods(const struct outlook *o)
            o->forecast.ticks[0].phase_after == PHASE_PROMOTING;
 }
 
+/*
+ * Does the release wait for requests or for late data? The forecast assumes that the next check
+ * passes, so its times would move on with every check. The wait's own end stays.
+ */
+static bool waits_for_measurements(const struct outlook *o)
+{
+    const unsigned wait = o->waiting.what;
+
+    return o->holder.kind == HOLDER_METRIC && o->holder.until_ms > 0 &&
+           (wait == FOR_MORE_REQUESTS || wait == FOR_REQUESTS || wait == FOR_LATE_DATA);
+}
+
 bool outlook_only_checks(const struct outlook *o, size_t n)
 {
     const struct forecast_tick *tick = &o->forecast.ticks[n];
@@ -246,6 +259,8 @@ int64_t outlook_promotion_ms(const struct outlook *o)
 
 int32_t outlook_checks_at_rollback(const struct outlook *o)
 {
+    if (o->status.phase == PHASE_FAILED && json_get(o->record, "failedChecks"))
+        return (int32_t)least(json_int(o->record, "failedChecks", -1), INT32_MAX);
     for (size_t i = o->events.count; i > 0 && o->status.phase == PHASE_FAILED; i--) {
         const struct canary_event *e = &o->events.items[i - 1];
         const struct event_text r = event_text_read(&o->canary.spec, e->message);
@@ -255,7 +270,7 @@ int32_t outlook_checks_at_rollback(const struct outlook *o)
         if (r.id == EVENT_RB_THRESHOLD)
             return r.number;
     }
-    return 0;
+    return -1;
 }
 
 /* ---- the last check ---- */
@@ -329,6 +344,16 @@ static void hide_quotes(struct outlook *o)
     }
     if (c->message)
         c->message = hide_quote(o->arena, &o->canary.spec, c->message, c->own_bytes);
+}
+
+/* Tell a viewer without a login where to read the error that blocks the release. */
+static void point_to_hidden_part(struct outlook *o)
+{
+    struct holder *h = &o->holder;
+
+    if (h->sentence && strstr(h->sentence, WITHHELD))
+        h->advice = arena_printf(o->arena, "%s%s coalmine status to see the hidden part",
+                                 h->advice ? h->advice : "", h->advice ? ". Run" : "run");
 }
 
 /* ---- the newest release ---- */
@@ -484,14 +509,17 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     o->failure = o->status.phase == PHASE_FAILED ? o->holder.sentence : NULL;
     running_rollback_find(o, options->now_ms);
     obstacles_find(o, options->now_ms);
+    o->holder.needs_person |= o->holder.is_stuck;
+    point_to_hidden_part(o);
     o->holder.advice = advice_complete(o->arena, o->holder.advice, canary, o->release);
     if (!phase_moves(o->status.phase) || !spec_is_playable(&o->canary.spec) || o->invalid ||
         o->is_rolling_back)
         return 0;
-    if (o->holder.kind != HOLDER_PERSON && o->holder.kind != HOLDER_COMMAND)
+    if (o->holder.kind != HOLDER_PERSON && o->holder.kind != HOLDER_COMMAND &&
+        !(o->holder.kind == HOLDER_GATE && o->holder.is_stuck))
         o->next_ms = next_tick(o, options->now_ms);
     rc = foresee(o, options->now_ms);
-    if (rc == 0 && waits_only_for_pods(o))
+    if (rc == 0 && (waits_only_for_pods(o) || waits_for_measurements(o)))
         o->next_ms = 0;
     return rc;
 }

@@ -121,6 +121,17 @@ struct holder holder_of_event(const struct outlook *o, const struct event_text *
 bool outlook_awaits_approval(const struct outlook *o);
 /* While it does, describe that one of its two waits which o->holder omits. Else returns NULL. */
 const char *outlook_second_wait(const struct outlook *o);
+/* Return when the present wait ends at the latest, if the clock ends it. Otherwise returns 0. */
+int64_t outlook_wait_ends_ms(const struct outlook *o);
+/*
+ * Return the index of the gate that blocks the release because it has said no, or else the number
+ * of webhooks.
+ */
+uint32_t outlook_closed_gate(const struct outlook *o);
+/* Say in o->holder that this gate is open by now, although the operator has not asked it again. */
+void obstacles_name_open_gate(struct outlook *o);
+/* Say in o->holder that the Canary's target does not exist. */
+void obstacles_name_missing_target(struct outlook *o);
 /* recorded_wait.c: find what blocks a release, from its record. */
 struct holder holder_of_record(const struct outlook *o);
 /*
@@ -183,8 +194,9 @@ bool outlook_only_checks(const struct outlook *o, size_t n);
  */
 int64_t outlook_promotion_ms(const struct outlook *o);
 /*
- * Return how many failed checks rolled the newest release back, because a rollback resets the count
- * in the status. Returns 0 if it had another cause, or if the cluster no longer has its Event.
+ * Return how many failed checks rolled the newest release back, or how many it had at its abort,
+ * because a rollback resets the count in the status. Returns -1 if it had another cause, or if the
+ * cluster no longer has its Event.
  */
 int32_t outlook_checks_at_rollback(const struct outlook *o);
 /*
@@ -194,6 +206,13 @@ int32_t outlook_checks_at_rollback(const struct outlook *o);
 enum holder_kind event_holder(const struct event_text *r);
 const char *event_sentence(struct arena *arena, const struct spec *spec,
                            const struct event_text *h);
+
+/* Has the last check of a release that still runs, or was promoted, passed on few requests? */
+static inline bool outlook_had_few_requests(const struct outlook *o)
+{
+    return json_bool(o->record, "fewRequests", false) && o->status.phase != PHASE_FAILED &&
+           !o->cancelled;
+}
 
 /* Is confirm-rollout still ahead? It is for an unapproved version that stands in, too. */
 static inline bool outlook_awaits_start(const struct outlook *o)

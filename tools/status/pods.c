@@ -442,26 +442,23 @@ static bool waits_for_primary(const struct outlook *o)
  */
 static bool name_workload_trouble(struct outlook *o, const cJSON *pods)
 {
-    const struct spec *spec = &o->canary.spec;
     const char *refusal = json_str(json_get(pods, "primary"), "refusal");
     const bool has_other_cause = o->holder.kind != HOLDER_NONE && o->holder.kind != HOLDER_PODS;
-    struct holder h = {.kind = HOLDER_PODS,
-                       .needs_person = true,
-                       .is_stuck = true,
-                       .since_ms = o->holder.since_ms};
 
     if (has_other_cause || phase_moves(o->status.phase))
         return false;
     if (json_bool(pods, "targetMissing", false)) {
-        h.sentence = arena_printf(o->arena, "its target, %s %s, does not exist",
-                                  spec->target_kind_name, spec->target_name);
-        h.advice = "create the target, or correct spec.targetRef";
-    } else if (refusal && o->status.phase <= PHASE_INITIALIZING) {
-        h.sentence = arena_printf(o->arena, "its pods cannot be created: %s", refusal);
-    } else {
-        return false;
+        obstacles_name_missing_target(o);
+        return true;
     }
-    o->holder = h;
+    if (refusal == NULL || o->status.phase > PHASE_INITIALIZING)
+        return false;
+    o->holder = (struct holder){
+        .kind = HOLDER_PODS,
+        .needs_person = true,
+        .is_stuck = true,
+        .since_ms = o->holder.since_ms,
+        .sentence = arena_printf(o->arena, "its pods cannot be created: %s", refusal)};
     return true;
 }
 

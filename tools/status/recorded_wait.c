@@ -5,11 +5,15 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/denial.h"
 #include "adapters/base/empty_metric.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/base/words.h"
 #include "adapters/notify/notify.h"
+#include "engine/counted.h"
+#include "engine/pace.h"
+#include "tools/status/audience.h"
 #include "tools/status/outlook.h"
 #include "engine/calendar.h"
 #include "engine/facts.h"
@@ -103,11 +107,33 @@ static struct holder with_details(const struct outlook *o, enum holder_kind kind
     return checked.kind == kind ? checked : with_cause(o, h);
 }
 
+/* Return why the request to the awaited gate is denied, or NULL if it is not. */
+static const char *denial_of_gate(const struct outlook *o)
+{
+    const struct analysis_spec *a = &o->canary.spec.analysis;
+    const char *cause = o->held.reason == HELD_GATE_DOWN ? stored_cause(o) : NULL;
+
+    for (uint32_t i = 0; cause && i < a->hook_count; i++) {
+        if (denial_is_of_webhook(cause, a->hooks[i].name))
+            return cause;
+    }
+    return NULL;
+}
+
+/* The setting may be the operator's or a load tester's, and the `cause` says which. */
+static const char *denial_sentence(const struct outlook *o, const char *cause)
+{
+    return cause ? arena_printf(o->arena, "it waits for a permission: %s", cause)
+                 : "it waits for a permission";
+}
+
 static struct holder with_answer(const struct outlook *o, struct holder gate)
 {
     const char *cause = stored_cause(o);
 
-    if (cause && o->held.reason == HELD_GATE_DOWN)
+    if (denial_of_gate(o))
+        gate.sentence = denial_sentence(o, cause);
+    else if (cause && o->held.reason == HELD_GATE_DOWN)
         gate.sentence = *wait_name(o) ? arena_printf(o->arena, "gate \"%s\" does not answer: %s",
                                                      wait_name(o), cause)
                                       : arena_printf(o->arena, "a gate does not answer: %s", cause);
@@ -216,7 +242,10 @@ static struct holder by_wait(const struct outlook *o)
         return in_plain_words(o, HOLDER_METRIC);
     if (wait == FOR_REPLICAS)
         return in_plain_words(o, HOLDER_PODS);
-    if (wait == FOR_SPEC || wait == FOR_PERMISSION)
+    if (wait == FOR_PERMISSION)
+        return (struct holder){.kind = HOLDER_PERSON,
+                               .sentence = denial_sentence(o, stored_cause(o))};
+    if (wait == FOR_SPEC)
         return with_details(o, HOLDER_PERSON);
     return release_wait_has_deadline(wait) ? with_details(o, HOLDER_PODS)
                                            : in_plain_words(o, HOLDER_PERSON);
@@ -246,6 +275,48 @@ static bool has_min_samples(const struct spec *spec)
     return false;
 }
 
+static const char *advice_on_denial(const struct outlook *o)
+{
+    const bool has_traffic = outlook_working_weight(o) > 0 || audience_now(o) != NULL;
+
+    return arena_printf(o->arena,
+                        "have a setting changed, as the error says. This wait has no deadline%s",
+                        has_traffic ? ", and the new version keeps its traffic until then, unless "
+                                      "a check fails or you abort"
+                                    : "");
+}
+
+static bool awaits_last_requests(const struct outlook *o)
+{
+    const struct spec *spec = &o->canary.spec;
+
+    /* The stored record has only words for the shorter wait after a failed check. */
+    return o->waiting.what == FOR_MORE_REQUESTS && !starts_with(wait_name(o), "a whole") &&
+           counted_is_last(spec, o->status.canary_weight, o->status.iterations,
+                           pace_is_watching(spec, &o->status));
+}
+
+/* Say what follows when the last check has waited for requests for as long as it may. */
+static const char *advice_on_quiet_service(const struct outlook *o)
+{
+    const struct spec *spec = &o->canary.spec;
+    const bool has_step_left =
+        pace_has_weights(spec) && pace_next_weight(spec, o->status.canary_weight) > 0;
+    const char *then = "is then promoted";
+
+    if (pace_is_at_manual_step(spec, &o->status) || spec_has_hooks(spec, HOOK_CONFIRM_PROMOTION) ||
+        (has_step_left && spec_has_hooks(spec, HOOK_CONFIRM_TRAFFIC_INCREASE)))
+        then = "then goes on, as far as it is approved,";
+    else if (o->group)
+        then = "then goes on with its group";
+    else if (has_step_left || pace_watch_checks(spec) > 0)
+        then = "then gets all traffic";
+    return arena_printf(o->arena,
+                        "unless a check fails, the new version %s on few requests; more traffic "
+                        "shortens the wait",
+                        then);
+}
+
 /*
  * Return advice for the current wait, or NULL if a person can do nothing. Too few requests and no
  * value at all need different advice.
@@ -254,6 +325,10 @@ static const char *advice_for(const struct outlook *o)
 {
     const char *advice = release_wait_advice((enum release_wait)o->waiting.what);
 
+    if (o->waiting.what == FOR_PERMISSION || denial_of_gate(o))
+        return advice_on_denial(o);
+    if (awaits_last_requests(o))
+        return advice_on_quiet_service(o);
     if (o->waiting.what == FOR_GATE && o->held.reason == HELD_GATE_DOWN)
         return "repair the gate or its URL, or remove it from the Canary's manifest";
     if (o->waiting.what == FOR_GATE)
@@ -290,6 +365,14 @@ static struct holder of_wait(const struct outlook *o)
     h.needs_person =
         h.kind == HOLDER_GATE || h.kind == HOLDER_PERSON || w->alerted || w->what == FOR_TARGET;
     return h;
+}
+
+int64_t outlook_wait_ends_ms(const struct outlook *o)
+{
+    const bool ends_by_itself =
+        o->waiting.what == FOR_MORE_REQUESTS || o->waiting.what == FOR_LATE_DATA;
+
+    return o->holder.kind == HOLDER_METRIC && ends_by_itself ? o->holder.until_ms : 0;
 }
 
 bool outlook_awaits_approval(const struct outlook *o)

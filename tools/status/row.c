@@ -119,6 +119,9 @@ cJSON *build_row(const struct outlook *o)
         "mirrored", audience_is_copy(o) ? build_bool(true) : NULL, NULL);
 
     build_set(row, "audience", build_audience(row, audience_now(o)));
-    build_set(row, "checksAtRollback", checks > 0 ? build_int(checks) : NULL);
+    build_set(row, "checksAtRollback", checks >= 0 ? build_int(checks) : NULL);
+    build_set(row, "waitEndsAt",
+              outlook_wait_ends_ms(o) > 0 ? build_time(outlook_wait_ends_ms(o)) : NULL);
+    build_set(row, "fewRequests", outlook_had_few_requests(o) ? build_bool(true) : NULL);
     return row;
 }

@@ -540,6 +540,8 @@ static struct holder by_events(const struct outlook *o, int64_t now_ms)
     h.since_ms = h.sentence ? said_since(o, telling, heard) : 0;
     h.is_stuck =
         telling && h.kind == HOLDER_PODS && !h.failed_check && !event_text_awaits_pods(&heard);
+    if (h.sentence && strcmp(h.sentence, WITHHELD) == 0)
+        h.sentence = "an error blocks it: " WITHHELD;
     if (!h.sentence)
         h = by_gate(o);
     if (!h.sentence && o->status.failed_checks > 0 &&

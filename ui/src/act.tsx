@@ -242,7 +242,9 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
                 {!chosen.once && <small>To approve only one release, wait until it has started.</small>}
               </fieldset>
             )}
-            {present?.action === "open" && present.warning && <p class="problem">{sentence(present.warning)}</p>}
+            {present?.action === "open" && present.warning && present.warning !== problem && (
+              <p class="problem">{sentence(present.warning)}</p>
+            )}
             <label>
               Reason (required), kept with the release
               <textarea

@@ -36,7 +36,7 @@ export interface Row {
   mirrored?: boolean;
   audience: string;
   failedChecks: number;
-  /** The failed checks that rolled it back. A rollback resets `failedChecks`. */
+  /** The failed checks that rolled it back, or that it had at its abort. A rollback resets `failedChecks`. */
   checksAtRollback?: number;
   threshold: number;
   /** Checks in a row whose metrics could not be read, and how many of those roll it back. */
@@ -57,6 +57,10 @@ export interface Row {
   /** Target and primary agree, and nothing is pending. */
   inSync?: boolean;
   promotionAt: string | null;
+  /** When its wait ends at the latest, if the clock ends it. */
+  waitEndsAt?: string;
+  /** The last check of its newest release has passed on few requests. */
+  fewRequests?: boolean;
   /** Gates that are known to let every release through. */
   openGates: string[];
   /** What its newest release changes: "app:1 → app:2". */
@@ -129,6 +133,7 @@ export interface Past {
   change: string | null;
   /** Only of a release that the status remembers; the record says it in `why`. */
   byPerson?: boolean;
+  fewRequests?: boolean;
 }
 /** A release as the Canary's status has it. */
 export interface Release {
@@ -141,6 +146,7 @@ export interface Release {
   /** Its result is Failed only because its promotion missed the deadline. */
   late?: boolean;
   byPerson?: boolean;
+  fewRequests?: boolean;
 }
 export interface Pod {
   name: string;

@@ -129,7 +129,7 @@ function State({ row, now }: { row: Row; now: number }) {
 function Failed({ row }: { row: Row }) {
   const judged = isUnderWay(row.phase) && hasRelease(row.phase);
   const failed = failedChecksOf(row);
-  if (!judged && failed === 0) return <td class="c-failed number soft blank">–</td>;
+  if (!judged && failed === 0 && row.checksAtRollback == null) return <td class="c-failed number soft blank">–</td>;
   return (
     <td class="c-failed number">
       {failed > 0 ? `${failed}/${row.threshold}` : <span class="soft">none</span>}
@@ -180,6 +180,12 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
           <>
             {when(promotionAt, now)}
             <small>{until(promotionAt, now)}</small>
+          </>
+        )}
+        {row.waitEndsAt && (
+          <>
+            <small>waits until</small>
+            {when(row.waitEndsAt, now)}
           </>
         )}
       </td>

@@ -84,9 +84,11 @@ const resting: Record<string, string> = {
   Terminating: "Is being deleted",
 };
 /** For a rollout that has neither a holder nor a next step. */
-export function atRest({ phase, cancelled, byPerson }: { phase: string; cancelled?: boolean; byPerson?: boolean }): string {
+export function atRest(row: { phase: string; cancelled?: boolean; byPerson?: boolean; fewRequests?: boolean }): string {
+  const { phase, cancelled, byPerson, fewRequests } = row;
   if (cancelled && phase === "Succeeded") return "Its last release was cancelled, because the target was reverted";
   if (byPerson && phase === "Succeeded") return "Its last release was promoted by a person";
+  if (fewRequests && phase === "Succeeded") return "Its last release was promoted on few requests";
   return resting[phase] ?? "What comes next is not known";
 }
 

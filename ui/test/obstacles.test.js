@@ -2,7 +2,7 @@
 // operator runs; the test writes the statuses.
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
-import { barriers, closeTabs, open, redrawn, tab } from "./browser.js";
+import { barriers, closeTabs, open, picture, redrawn, tab } from "./browser.js";
 import { application } from "./objects.js";
 import { start } from "./world.js";
 
@@ -271,5 +271,30 @@ test("the list shows the whole new version, however long the image's name is", l
   for (const width of [1280, 900, 390]) {
     await page.setViewportSize({ width, height: 850 });
     assert.ok(await version.evaluate(isWhole), `it is cut off at ${width} px`);
+  }
+});
+
+test("in Finalising, a pause keeps the new version at 100%", limit, async () => {
+  await world.patch(`${path("pay")}/status`, { status: { phase: "Finalising", canaryWeight: 0, conditions: null } });
+  const page = await tab(browser);
+  await page.goto(`${world.page}&at=/rollout/prod/pay`);
+  await page.getByRole("button", { name: /^Pause the new version keeps all traffic;/ }).waitFor();
+  assert.match(await page.locator(".facts").innerText(), /^New version traffic\s+100%\s+the primary runs it now/);
+  assert.doesNotMatch(await page.locator(".act").innerText(), /\b0%/);
+});
+
+test("the list shows the whole count of checks with metric errors", limit, async () => {
+  const state = JSON.stringify({ v: 1, memory: 15 << 16 }); // the upper half counts them
+  await world.patch(path("pay"), { metadata: { annotations: { "coalmine.dev/state": state } } });
+  await setPhase("pay", "Progressing");
+  const page = await tab(browser);
+  await page.goto(world.page);
+  const count = page.getByText("15 with metric errors");
+  const heights = () => page.locator(".row").evaluateAll((rows) => new Set(rows.map((row) => row.offsetHeight)).size);
+  for (const width of [1280, 900]) {
+    await page.setViewportSize({ width, height: 850 });
+    assert.ok(await count.evaluate((e) => e.scrollWidth <= e.clientWidth), `it is cut off at ${width} px`);
+    assert.equal(await heights(), 1, "the list scrolls by rows of one height");
+    await picture(page, `metric-errors-${width}`);
   }
 });

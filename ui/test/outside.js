@@ -29,16 +29,25 @@ function answerTo(query, rate) {
 
 /**
  * `values` are the success rates that queries naming an application get; "none": there are none, "error": no answer.
- * `loadtester` is known later than the address that the programs are given.
+ * `loadtester` and a real `prometheus` are known later than the address that the programs are given.
+ * http://down.NAMESPACE/ answers 503 with the text `values.down`.
  */
 export async function outside(values) {
-  const place = { loadtester: "", api: "", watches: new Set(), silent: false };
+  const place = { loadtester: "", prometheus: "", api: "", watches: new Set(), silent: false };
 
   // Prometheus, and with HTTP_PROXY the way to http://loadtester.NAMESPACE/
   const world = createServer(async (request, response) => {
     const url = new URL(request.url, "http://here");
     if (url.hostname.startsWith("loadtester.")) {
       forward(request, response, place.loadtester + url.pathname);
+      return;
+    }
+    if (url.hostname.startsWith("down.")) {
+      response.writeHead(503).end(values.down);
+      return;
+    }
+    if (place.prometheus) {
+      forward(request, response, place.prometheus + url.pathname + url.search);
       return;
     }
     const query = url.searchParams.get("query") ?? new URLSearchParams(await read(request)).get("query") ?? "";

@@ -67,6 +67,7 @@ struct tell_tick {
     bool lets_through;  /* the tick has reported that a version rolled out without a verdict */
     bool skips_checks;  /* the tick promotes on command, or as a quick revert */
     bool person_promotes;       /* the former */
+    bool accepts_few;           /* the tick has reported that a metric passed on few requests */
     struct flight_tick *flight; /* NULL = not recorded */
     ms_t flight_at_ms;          /* when this tick began, by the record */
     struct strbuf flight_notes, flight_ask;
