@@ -1,5 +1,5 @@
 /*
- * adapters/base/left_mark.h — the mark on the Service and the route that a deleted Canary has left.
+ * adapters/base/left_mark.h — marks the Service and the route that a deleted Canary has left.
  *
  * Those objects have no owner, so that they outlive a target that is deleted and created again. The
  * mark tells them from the user's own objects, until somebody applies or edits them.

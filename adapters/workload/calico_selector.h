@@ -1,4 +1,4 @@
-/* adapters/workload/calico_selector.h — reads the simplest of Calico's selectors, which are text. */
+/* adapters/workload/calico_selector.h — reads Calico's simplest selectors, which are text. */
 #ifndef COALMINE_WORKLOAD_CALICO_SELECTOR_H
 #define COALMINE_WORKLOAD_CALICO_SELECTOR_H
 

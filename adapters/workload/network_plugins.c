@@ -87,7 +87,8 @@ static void add(struct search *s, struct reading r)
 static void read_admin_pods(struct search *s, const char *rules, const cJSON *place)
 {
     const cJSON *pods = json_get(place, "pods");
-    const cJSON *namespaces = pods ? json_get(pods, "namespaceSelector") : json_get(place, "namespaces");
+    const cJSON *namespaces =
+        pods ? json_get(pods, "namespaceSelector") : json_get(place, "namespaces");
 
     if (pods != nullptr || namespaces != nullptr)
         add(s, (struct reading){.rules = rules,

@@ -99,7 +99,7 @@ cJSON *policy_services(const struct policy_kind *kind, const cJSON *policy);
 /* ---- keys, by which an index finds the policies that may concern a Canary ---- */
 
 #define POLICY_KEY_ALL "*"       /* as a label: every policy of the user's in that namespace */
-#define POLICY_KEY_HOST "*host"  /* as a label: a policy or DestinationRule for the Service `value` */
+#define POLICY_KEY_HOST "*host"  /* as a label: a policy or a rule for the Service `value` */
 #define POLICY_KEY_SCALES "*hpa" /* as a label: an autoscaler of the Deployment `value` */
 #define POLICY_KEY_PODS "*pods"  /* as a label: the workload `value`, and its primary */
 

@@ -5,8 +5,10 @@
 
 #define POLICY(api, kind, metadata, spec)                                                          \
     "---\n{apiVersion: " api ", kind: " kind ", metadata: {" metadata "}, spec: {" spec "}}\n"
-#define CILIUM(name, spec) POLICY("cilium.io/v2", "CiliumClusterwideNetworkPolicy", "name: " name, spec)
-#define ADMIN(version, kind, spec) POLICY("policy.networking.k8s.io/" version, kind, "name: p", spec)
+#define CILIUM(name, spec)                                                                         \
+    POLICY("cilium.io/v2", "CiliumClusterwideNetworkPolicy", "name: " name, spec)
+#define ADMIN(version, kind, spec)                                                                 \
+    POLICY("policy.networking.k8s.io/" version, kind, "name: p", spec)
 #define ANP(spec) ADMIN("v1alpha1", "AdminNetworkPolicy", spec)
 #define CALICO_IN(ns, name, spec)                                                                  \
     POLICY("crd.projectcalico.org/v1", "NetworkPolicy", "name: " name ", namespace: " ns, spec)
@@ -15,7 +17,8 @@
 
 #define LABELS(labels) "{matchLabels: {" labels "}}"
 #define APP LABELS("app: podinfo")
-#define APP_IS(operator, values) "{matchExpressions: [{key: app, operator: " operator ", values: [" values "]}]}"
+#define APP_IS(operator, values)                                                                   \
+    "{matchExpressions: [{key: app, operator: " operator ", values: [" values "]}]}"
 #define NS(name) LABELS("kubernetes.io/metadata.name: " name)
 #define PODS(namespaces, pods) "{pods: {namespaceSelector: " namespaces ", podSelector: " pods "}}"
 #define CILIUM_NS "k8s:io.kubernetes.pod.namespace"
@@ -88,7 +91,8 @@ static void start(void)
 {
     setup();
     apply("{apiVersion: v1, kind: Namespace, metadata: {name: other}}");
-    opworld_patch(&w, "/api/v1/namespaces/test", "{\"metadata\": {\"labels\": {\"env\": \"prod\"}}}");
+    opworld_patch(&w, "/api/v1/namespaces/test",
+                  "{\"metadata\": {\"labels\": {\"env\": \"prod\"}}}");
     deploy(1, HTTP(80));
     service("podinfo", "app: podinfo", "{name: http, port: 80}");
     canary("kubernetes", "", "");

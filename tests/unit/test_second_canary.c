@@ -91,7 +91,8 @@ END_TEST
 
 static const char *const users_patches[] = {
     "{\"spec\": {\"hosts\": [\"shop.test\", \"by-hand.test\"]}}",
-    "{\"metadata\": {\"annotations\": {\"kubectl.kubernetes.io/last-applied-configuration\": \"{}\"}}}",
+    ("{\"metadata\": {\"annotations\": {\"kubectl.kubernetes.io/last-applied-configuration\": "
+     "\"{}\"}}}"),
     "{\"metadata\": {\"annotations\": {\"meta.helm.sh/release-name\": \"shop\"}}}",
 };
 

@@ -49,8 +49,9 @@ START_TEST(a_new_canary_gets_one_copy_for_both_sides)
     policy(authorization, "paths", attachments[_i]);
     policy(authentication, "tokens", FOR("podinfo") ", jwtRules: [{issuer: shop}]");
     install();
-    ck_assert_str_eq(copy_of_paths(), "{\"rules\":[{\"to\":[{\"operation\":{\"paths\":[\"/shop\"]}}]}"
-                                      "],\"targetRefs\":" SIDES "}");
+    ck_assert_str_eq(copy_of_paths(),
+                     "{\"rules\":[{\"to\":[{\"operation\":{\"paths\":[\"/shop\"]}}]}"
+                     "],\"targetRefs\":" SIDES "}");
     ck_assert_str_eq(shown(json_get(get(authentication, "tokens-podinfo-primary"), "spec")),
                      "{\"jwtRules\":[{\"issuer\":\"shop\"}],\"targetRefs\":" SIDES "}");
     ck_assert_ptr_null(routed());

@@ -36,8 +36,8 @@ void loss_search_run(struct loss_search *s);
 /* Does the application serve without this Canary? Only then may a loss stop it. */
 bool application_serves_alone(struct op_tick *t);
 /*
- * Fail `plan` with -EEXIST if a loss or a failing list stops this new Canary, or with -EBUSY while a
- * list may still come. Otherwise report its losses.
+ * Fail `plan` with -EEXIST if a loss or a failing list stops this new Canary, or with -EBUSY while
+ * a list may still come. Otherwise report its losses.
  */
 int refuse_losses(struct op_tick *t, struct object_plan *plan);
 
