@@ -15,7 +15,7 @@ enum { LIST_WAIT_MS = 30000, LOOK_AGAIN_MS = 3600000 };
 
 #define LIST_FAILED "ListFailed"
 /* This names no kind, so that it alerts once, however many lists fail in turn. */
-#define UNREAD_STOP                                                                                \
+#define UNREAD_TEXT                                                                                \
     "the operator cannot list all policies, so the primary might lack one: it keeps trying, and "  \
     "the condition Routed names the kinds"
 
@@ -279,10 +279,10 @@ static const char *find_stop(struct op_tick *t, struct loss_search *s)
     *s = (struct loss_search){.t = t, .is_new = true};
     loss_search_run(s);
     failed = failed_lists(&s->found);
-    stop = losses_first_stop(&s->found);
-    if (stop == NULL && failed.count > 0)
-        stop = UNREAD_STOP;
+    if (failed.count > 0)
+        losses_add(&s->found, LOSS_STOPS, POLICY_REASON, UNREAD_TEXT);
     losses_release(&failed);
+    stop = losses_first_stop(&s->found);
     return stop != NULL && application_serves_alone(t) ? stop : NULL;
 }
 

@@ -6,5 +6,5 @@ timeline:
   - {at: 0s, fail: read NetworkPolicy, for: 10m}
 until: 12m
 expect:
-  states: [{at: 4m, phase: Initialized}]
+  states: [{at: 4m, phase: Initialized, alerts: 1, alert: cannot list all policies}]
 --- {apiVersion: flagger.app/v1beta1, kind: AlertProvider, metadata: {name: chat}, spec: {type: slack, channel: c, address: 'http://chat/'}}
