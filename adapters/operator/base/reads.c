@@ -4,6 +4,9 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/object.h"
+#include "adapters/base/second_owner.h"
+#include "adapters/base/words.h"
 #include "adapters/operator/base/tick.h"
 #include "engine/plant.h"
 
@@ -192,6 +195,16 @@ static bool is_left_over(const struct op_tick *t, const cJSON *object)
     return owner == NULL || owner->uid != uid;
 }
 
+/* Is a deleted Canary's primary the object's last owner? Then it may be collected in a moment. */
+static bool goes_with_a_primary(const cJSON *object)
+{
+    const cJSON *owners = object_owners(object);
+    const cJSON *owner = json_count(owners) == 1 ? owners->child : nullptr;
+    const char *name = json_text(owner, "name");
+
+    return second_owner_is(owner, name, "") && is_same_text(strrchr(name, '-'), "-primary");
+}
+
 static int get(struct op_tick *t, const struct resource *r, const char *ns, const char *name,
                cJSON **ret_object, struct strbuf *reterr_text)
 {
@@ -233,6 +246,8 @@ int cluster_get(void *self, const struct resource *r, const char *ns, const char
     struct op_tick *t = self;
     int code = get(t, r, ns, name, ret_object, reterr_text);
 
+    if (code == 0 && !canary_is_installed(t->canary) && goes_with_a_primary(*ret_object))
+        t->reads.met_left_over = true;
     if (code != 0 || !deviates(&t->op->o, ERRORS_END_TICK) || !is_left_over(t, *ret_object))
         return code;
     json_free(*ret_object);
