@@ -113,6 +113,28 @@ want "the key after an upgrade and a server-side apply" "$before" key
 want "the key may read its Secret" no kn auth can-i get secrets --as "system:serviceaccount:$ns:loadtester-key"
 ok "the cluster fills the Secret and keeps it, and other pods are refused"
 
+as_token() { # TOKEN: the API server's status code
+    curl -sk -o /dev/null -w '%{http_code}' --noproxy '*' -H "Authorization: Bearer $1" \
+        "$(k config view --minify -o 'jsonpath={.clusters[0].cluster.server}')/apis"
+}
+is_ended() { [ "$(as_token "$1")" = 401 ]; }
+signed_with() { # KEY: the load tester's status code
+    local body="{\"name\": \"signed\", \"namespace\": \"$ns\"}" time=$EPOCHSECONDS digest
+    digest=$(printf 'POST\n%s\n11\n/gate/close\n%s' "$time" "$body" | openssl dgst -sha256 -hmac "$1" -r | tr a-f A-F)
+    curl -s -o /dev/null -w '%{http_code}' --noproxy '*' "$url/gate/close" -d "$body" -H "Coalmine-Signature: $time.${digest%% *}"
+}
+want "the key as a token" 200 as_token "$before"
+want "a call with the key" 202 signed_with "$before"
+steps=$(page_commands "$root/docs/reference/load-tester.md" 'Replace the key') || fail "the manual has no steps"
+(cd "$root" && sh -ec "${steps//-n test/-n $ns}") >"$dir/steps.log" 2>&1 || fail "the manual's steps"
+await 60 "the cluster fills the new Secret" has_key
+[ "$(key)" != "$before" ] || fail "the new Secret has the old key"
+await 60 "the API server refuses the old token" is_ended "$before"
+key >"$dir/token" # as the kubelet would
+want "a call with the old key" 401 signed_with "$before"
+want "a call with the new key" 202 signed_with "$(key)"
+ok "the manual's steps give a new key, and end the old one"
+
 k create namespace localhost >/dev/null 2>&1
 {
     deployment signing loadtester:1
