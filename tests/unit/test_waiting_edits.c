@@ -97,7 +97,6 @@ static void release(void)
 static const struct edit {
     const char *scaler, *path, *patch, *named;
 } edits[] = {
-    {"", TARGET, SPEC("\"replicas\":8"), "replicas 8 of Deployment podinfo will"},
     {"", TARGET, SPEC("\"replicas\":2"), "replicas 2 of Deployment podinfo will"},
     {"", TARGET, SPEC("\"minReadySeconds\":null"), "minReadySeconds of Deployment podinfo will"},
     {BY_HPA, HPA, SPEC(BEHAVIOR), "behavior of HorizontalPodAutoscaler podinfo will"},

@@ -1,8 +1,11 @@
 life: v1
-title: replicas that are raised in Git are named, and arrive with the next promotion
+title: replicas that are raised in Git arrive at once
 world: {replicas: 2}
 timeline:
   - {at: 2m, apply: {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {replicas: 8}}}
   - {at: 10m, deploy: v2}
-until: 20m
-expect: {primaryPods: 8, event: replicas 8 of Deployment podinfo will reach, states: [{at: 9m, primaryPods: 2, inSync: Promoted}]}
+expect:
+  promoted: v2
+  primaryPods: 8
+  event: "podinfo-primary.test goes from 2 to 8 pods, as the replicas of podinfo say"
+  states: [{at: 135s, primaryPods: 8, canaryPods: 8, inSync: Promoted}]
