@@ -328,7 +328,33 @@ static bool enters_phase(const struct simkube_write *write, const char *phase)
            strcmp(json_text(json_get(write->before, "status"), "phase"), phase) != 0;
 }
 
-/* Remember the version that is rolled back. The Event comes first, the phase at the end. */
+static bool deletes_canary(const struct watched *w, const struct simkube_write *write)
+{
+    return !w->written.gone &&
+           (!write->after || json_at(write->after, "metadata", "deletionTimestamp", nullptr));
+}
+
+/* Does the write delete a Canary after a failed check, in a pause, or at a gate? */
+static bool deletes_doubtful_release(const struct watched *w, const struct simkube_write *write)
+{
+    static const char *const holders[] = {"Paused", "Gate", "GateDown", "Approval"};
+    const cJSON *status = json_get(write->before, "status");
+    const char *phase = json_text(status, "phase");
+    const char *holder = json_text(condition_find(status, "Held"), "reason");
+    bool is_doubtful = json_int(status, "failedChecks", 0) > 0 || w->paused_ms != MS_NEVER ||
+                       w->pause_may_last ||
+                       json_bool(json_get(write->before, "spec"), "suspend", false);
+
+    for (size_t i = 0; i < sizeof holders / sizeof *holders; i++)
+        is_doubtful |= strcmp(holder, holders[i]) == 0;
+    return deletes_canary(w, write) && (strcmp(phase, "WaitingPromotion") == 0 ||
+                                        (strcmp(phase, "Progressing") == 0 && is_doubtful));
+}
+
+/*
+ * Remember the version that is rolled back, or that a deletion finds in doubt. The Event of a
+ * rollback comes first, the phase at the end.
+ */
 static void note_rejection(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     const bool is_canary =
@@ -337,7 +363,8 @@ static void note_rejection(struct stage *s, struct watched *w, const struct simk
         strcmp(json_text(json_get(write->after, "involvedObject"), "name"), w->name) == 0 &&
         event_text_is_rollback(json_text(write->after, "message"));
 
-    if (is_announced || (is_canary && enters_phase(write, "Failed"))) {
+    if (is_announced ||
+        (is_canary && (enters_phase(write, "Failed") || deletes_doubtful_release(w, write)))) {
         const char *image = stage_version(s, w->target);
         const cJSON *primary = stage_side(s, w->target, SIDE_PRIMARY);
 
@@ -367,8 +394,7 @@ static void note_write(struct stage *s, struct watched *w, const struct simkube_
         snprintf(w->other_target, sizeof(w->other_target), "%s", target);
     if (write->verb == SIMKUBE_CREATED) {
         w->written.gone = false;
-    } else if (!w->written.gone &&
-               (!write->after || json_at(write->after, "metadata", "deletionTimestamp", NULL))) {
+    } else if (deletes_canary(w, write)) {
         w->written.gone = true;
         w->written.gone_ms = stage_now(s);
         w->written.known_to = s->processes;

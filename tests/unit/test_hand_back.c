@@ -125,6 +125,108 @@ START_TEST(no_crash_of_the_operator_leaves_a_gap)
 }
 END_TEST
 
+static int64_t canary_weight(void)
+{
+    const cJSON *rule = cJSON_GetArrayItem(json_at(route(), "spec", "http", nullptr), 0);
+
+    return json_int(cJSON_GetArrayItem(json_get(rule, "route"), 1), "weight", 0);
+}
+
+/* Pause a release at its first step. The Canary has the finalizer. */
+static void pause_a_release(void)
+{
+    install();
+    opworld_patch(&w, CANARY, "{\"spec\":{\"revertOnDeletion\":true}}");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    for (int i = 0; i < 10 && canary_weight() == 0; i++)
+        opworld_run_for(&w, 5000);
+    opworld_command(&w, "pause");
+    opworld_run_for(&w, 20000);
+    ck_assert_int_gt(canary_weight(), 0);
+}
+
+static void assert_primary_serves(void)
+{
+    ck_assert_msg(deployment("podinfo-primary") && strcmp(selected(), "podinfo-primary") == 0 &&
+                      canary_weight() == 0,
+                  "killed at %llu: the paused version serves", (unsigned long long)w.kill_at);
+}
+
+START_TEST(with_the_finalizer_no_crash_lets_a_doubtful_version_through)
+{
+    struct simkube *before;
+    int64_t now_ms;
+    uint64_t count = 0;
+
+    pause_a_release();
+    before = w.k;
+    now_ms = w.now_ms;
+    for (uint64_t at = 0; at <= count; at++) {
+        w.k = simkube_fork(before, 11);
+        w.now_ms = now_ms;
+        w.requests = 0;
+        w.kill_at = at > 0 ? at : UINT64_MAX; /* the first run counts the requests */
+        w.kill_after = true;
+        w.ends_when_dead = true;
+        simkube_observe(w.k, assert_never_empty, nullptr);
+        ck_assert_int_lt(opworld_try(&w, "DELETE", CANARY, policies[_i]), 300);
+        opworld_run_restarting(&w, 90000);
+        count = at == 0 ? w.requests : count;
+        assert_primary_serves();
+        simkube_free(w.k);
+    }
+    ck_assert_uint_gt(count, 20);
+    w.k = before;
+    opworld_release(&w);
+}
+END_TEST
+
+static bool mirrors(void)
+{
+    return json_get(cJSON_GetArrayItem(json_at(route(), "spec", "http", nullptr), 0), "mirror");
+}
+
+START_TEST(a_doubtful_version_gets_no_mirrored_requests)
+{
+    opworld_init(&w, 11);
+    opworld_install(&w, "istio", "    iterations: 30\n    mirror: true\n");
+    opworld_run_for(&w, 60000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 60000);
+    opworld_command(&w, "pause");
+    opworld_run_for(&w, 20000);
+    ck_assert(mirrors());
+    opworld_delete_later(&w, CANARY, 5000);
+    opworld_run_for(&w, 60000);
+    assert_primary_serves();
+    ck_assert(!mirrors());
+    opworld_release(&w);
+}
+END_TEST
+
+static void delete_behind_another_finalizer(struct opworld *v)
+{
+    opworld_delete(v, CANARY);
+    task_sleep(v->tasks, 20000);
+    opworld_patch(v, CANARY, "{\"metadata\":{\"finalizers\":null}}");
+    task_sleep(v->tasks, 20000);
+    assert_primary_serves();
+    opworld_set_image(v, "podinfo", "podinfo:3");
+}
+
+START_TEST(another_finalizer_does_not_end_the_wait_for_a_deploy)
+{
+    pause_a_release();
+    opworld_patch(&w, CANARY,
+                  "{\"metadata\":{\"finalizers\":[\"" FINALIZER_NAME "\",\"example.com/x\"]}}");
+    w.later = delete_behind_another_finalizer;
+    w.later_ms = 5000;
+    opworld_run_for(&w, 120000);
+    assert_target_serves();
+    opworld_release(&w);
+}
+END_TEST
+
 static uint64_t calls_while_waiting;
 
 static void delete_and_wait(struct opworld *v)
@@ -475,6 +577,9 @@ END_TEST
 
 static const struct test tests[] = {
     TEST_TIMES(no_crash_of_the_operator_leaves_a_gap, 4),
+    TEST_TIMES(with_the_finalizer_no_crash_lets_a_doubtful_version_through, 2),
+    TEST(a_doubtful_version_gets_no_mirrored_requests),
+    TEST(another_finalizer_does_not_end_the_wait_for_a_deploy),
     TEST(a_wait_for_the_next_deploy_makes_no_request),
     TEST_TIMES(an_uninstall_without_an_operator_leaves_nothing, 2),
     TEST_TIMES(an_uninstall_beside_an_operator_leaves_nothing, 8),

@@ -454,6 +454,11 @@ START_TEST(keda_is_resumed_when_the_canary_of_a_paused_worker_is_deleted)
     opworld_delete_later(&w, CANARY, MINUTE);
     opworld_run_for(&w, 3 * MINUTE);
     ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
+    if (_i % 2 == 0) { /* the pause has held this version's release, so it waits for a deploy */
+        ck_assert(keda_is_paused());
+        opworld_set_image(&w, "podinfo", "podinfo:4");
+        opworld_run_for(&w, 3 * MINUTE);
+    }
     ck_assert(!keda_is_paused());
 }
 END_TEST

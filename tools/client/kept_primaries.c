@@ -17,14 +17,15 @@ static bool on_workload(void *ctx, cJSON *workload)
     cJSON *note = deletion_note_parse(workload);
     const cJSON *canary = json_get(note, "canary");
     const char *target = deletion_note_target(note);
-    const bool was_rejected = json_at(canary, "status", "lastAppliedSpec", NULL) != NULL;
+    const bool is_kept_off = json_at(canary, "status", "lastAppliedSpec", NULL) != NULL;
 
     if (second_owner_find(workload, target, "") && !json_get(s->canaries, object_uid(canary))) {
         printf("%s %s/%s still serves although its Canary is gone, and only the operator moves the "
                "traffic to %s. That waits for %s. To finish by hand, see docs/guides/remove.md\n",
                s->kind->kind, json_text(json_get(workload, "metadata"), "namespace"),
                object_name(workload), target,
-               was_rejected ? "ready pods of another version than the rejected one" : "ready pods");
+               is_kept_off ? "ready pods of another version than the rejected or doubtful one"
+                           : "ready pods");
         s->count++;
     }
     json_free(note);

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/base/release_record.h"
 #include "adapters/base/shell_word.h"
 #include "adapters/operator/ask/in_place.h"
+#include "adapters/operator/ask/second_owner.h"
 
 #define OBSERVE_LOOKS 10
 
@@ -15,16 +15,8 @@
  */
 enum kept_off in_place_objection(struct op_tick *t, const struct status *status)
 {
-    struct release_state release = {0};
-    cJSON *record;
-
-    if (!t->ask->brings_back)
-        return in_place_kept_off(t->spec, status, &t->job->rollout->release);
-    record = release_record_parse(json_get(t->canary, "status"));
-    release.memory = memory_read(t->canary);
-    release.waiting = release_record_waiting(record);
-    json_free(record);
-    return in_place_kept_off(t->spec, status, &release);
+    return t->ask->brings_back ? canary_kept_off(t->canary, status)
+                               : in_place_kept_off(t->spec, status, &t->job->rollout->release);
 }
 
 /* Return why the Deployment's version must not roll out, or KEPT_NOTHING if it may. */

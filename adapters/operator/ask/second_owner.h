@@ -7,6 +7,7 @@
 
 #include "adapters/base/second_owner.h"
 #include "adapters/operator/ask/perform.h"
+#include "engine/in_place.h"
 
 /* A Canary's two workloads, as the cache has them. Each member may be NULL. */
 struct owner_pair {
@@ -24,8 +25,15 @@ bool apex_selects(struct op_tick *t, const cJSON *workload);
 
 /* Cut the tick's Canary down to the member `canary` of the note. */
 cJSON *deletion_note_canary(struct op_tick *t);
-/* The status that the note keeps of `canary`. Its phase is Failed if the version is rejected. */
+/* Apply in_place_kept_off() to what is stored in `canary`. The rule is the same in all modes. */
+enum kept_off canary_kept_off(const cJSON *canary, const struct status *status);
+/*
+ * The status that the note keeps of `canary`. Its phase is Failed if the version is rejected, or if
+ * the Canary was deleted after a failed check, in a pause or at a gate. The latter is a doubt.
+ */
 cJSON *deletion_note_status(const cJSON *canary);
+/* The doubt in a noted `status`, or KEPT_NOTHING. */
+enum kept_off deletion_note_doubt(const cJSON *status);
 /*
  * Plan to write the primary's `note`, or to remove it with NULL. The same write sets its `owners`,
  * which are taken over; NULL leaves them.
