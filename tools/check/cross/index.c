@@ -33,6 +33,11 @@ uint64_t cross_key(const char *topic, const char *name)
     return fnv1a_64_text(fnv1a_64_text(fnv1a_64_text(FNV1A_64_INIT, topic), "\n"), name);
 }
 
+uint64_t cross_key_with_suffix(const char *topic, const char *name, const char *suffix)
+{
+    return fnv1a_64_text(cross_key(topic, name), suffix);
+}
+
 static uint64_t in_namespace(uint64_t key, uint32_t ns)
 {
     return fnv1a_64(key, (const char *)&ns, sizeof ns);

@@ -44,7 +44,8 @@ static void replace(struct node *map, const struct node *old, struct node *new)
 const struct node *cross_keep_canary(struct cross *x, struct check *c, const struct canary_view *v,
                                      uint32_t line_base)
 {
-    static const char *const left_out[] = {"status", "metrics", "webhooks", "alerts", nullptr};
+    static const char *const left_out[] = {"apiVersion", "kind",   "status", "metrics",
+                                           "webhooks",   "alerts", nullptr};
     struct node *root = without(c, v->root, left_out);
     struct node *spec = node_member_count(v->spec) > 0 ? without(c, v->spec, left_out) : nullptr;
 
