@@ -192,6 +192,15 @@ test_a_policy_is_reported_at_its_reference_whatever_the_files_lack() {
     equals "$(places CM720)" ./app.yaml:3
 }
 
+test_a_deployment_without_labels_hides_no_policy() {
+    : >app.yaml
+    object apps/v1 Deployment web 'replicas: 4'
+    object v1 Service web 'selector: {app: web}, ports: [{name: http, port: 80}]'
+    policy '{kind: Service, name: web}'
+    canary
+    equals "$(places CM720)" ./app.yaml:6
+}
+
 test_a_policy_of_a_grpc_route_is_lost_to_an_http_route() {
     application
     object gateway.networking.k8s.io/v1 GRPCRoute calls "parentRefs: [{name: public}], hostnames: [shop.example.com], rules: [{$to_web}]"
