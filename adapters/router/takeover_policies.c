@@ -41,16 +41,18 @@ static bool is_service(const struct takeover_place *at)
     return is_same_text(at->kind, "Service");
 }
 
-/* Append a copy of `policy` to the list, unless the list has that object already. */
-static void append(const struct policy_reader *r, struct policy **list, struct policy policy)
+/* Append a copy of `policy`, unless the list has that object. Returns the link that follows it. */
+static struct policy **append(const struct policy_reader *r, struct policy **list,
+                              struct policy policy)
 {
-    for (; *list != nullptr; list = &(*list)->next) {
-        if ((*list)->root == policy.root)
-            return;
+    while (*list != nullptr && (*list)->root != policy.root)
+        list = &(*list)->next;
+    if (*list == nullptr) {
+        policy.next = nullptr;
+        *list = or_abort(arena_alloc(r->arena, sizeof policy));
+        **list = policy;
     }
-    policy.next = nullptr;
-    *list = or_abort(arena_alloc(r->arena, sizeof policy));
-    **list = policy;
+    return &(*list)->next;
 }
 
 static struct policy policy_of(const struct node *root, const char *kind, const char *ns,
@@ -98,8 +100,8 @@ static const struct policy *list_namespace(struct policy_reader *r, const struct
             kind->is_for_service == is_service(at) && (kind->is_vital || !r->only_vital);
         const struct node *policies = is_read ? list_kind(r, kind, at->ns) : nullptr;
 
-        for (size_t i = 0; i < node_length(policies); i++, end = &(*end)->next)
-            append(r, end, policy_of(node_item(policies, i), kind->resource.kind, at->ns, at));
+        for (size_t i = 0; i < node_length(policies); i++)
+            end = append(r, end, policy_of(node_item(policies, i), kind->resource.kind, at->ns, at));
     }
     return last->first;
 }
