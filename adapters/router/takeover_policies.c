@@ -270,9 +270,12 @@ static void warn_of_move(struct policy_reader *r, struct takeover_place route, s
 {
     const bool has_policies = is_same_text(route.kind, RESOURCE_GATEWAY_V1_HTTPROUTE.kind) ||
                               is_same_text(route.kind, RESOURCE_GATEWAY_V1_GRPCROUTE.kind);
-    cJSON *left = has_policies ? list_left(r, route, (struct takeover_place){}) : nullptr;
+    cJSON *left;
 
-    if (!json_is_empty(left)) {
+    if (!has_policies)
+        return;
+    left = list_left(r, route, (struct takeover_place){});
+    if (left->child != nullptr) {
         strbuf_adds(advice, "; before you move a rule to another route, attach");
         for (const cJSON *policy = left->child; policy != nullptr; policy = policy->next)
             strbuf_addf(advice, "%s %s", policy == left->child ? "" : " and", policy->valuestring);
