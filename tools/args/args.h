@@ -38,8 +38,8 @@ struct option_spec {
 #define OLD_NAME(old, of, what, usual) \
     {.name = (old), .value = (what), .fallback = (usual), .same_as = (of), .hidden = true}
 #define MESH_PROVIDER_OPTION \
-    {.name = "provider", .value = "NAME"}, \
-    {.name = "mesh-provider", .value = "NAME", .same_as = "provider", .hidden = true}
+    {.name = "provider", .value = "NAME", .fallback = "istio"}, \
+    {.name = "mesh-provider", .value = "NAME", .fallback = "istio", .same_as = "provider", .hidden = true}
 /* clang-format on */
 
 /* A parsed command line. Values are borrowed from argv. */
