@@ -32,6 +32,7 @@ CREATE TABLE IF NOT EXISTS canaries (
     interval_ms INTEGER NOT NULL,
     threshold INTEGER NOT NULL,
     max_weight INTEGER NOT NULL,
+    not_known TEXT,
     PRIMARY KEY (run, canary)
 ) WITHOUT ROWID;
 

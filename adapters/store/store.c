@@ -179,6 +179,7 @@ static void create_schema(struct store *s)
     add_column(s, "runs", "warnings");
     add_column(s, "runs", "notes");
     add_column(s, "runs", "assumed");
+    add_column(s, "canaries", "not_known");
     add_column(s, "rollouts", "cause");
     add_column(s, "sweeps", "options");
     add_column(s, "sweeps", "written");
@@ -444,6 +445,13 @@ void store_put_cause(struct store *s, uint32_t canary, uint32_t rollout, const c
                                    cause, (long long)s->run, canary, rollout));
 }
 
+void store_put_not_known(struct store *s, uint32_t canary, const char *why)
+{
+    run_printed(s, sqlite3_mprintf("UPDATE canaries SET not_known = %Q WHERE run = %lld AND "
+                                   "canary = %u",
+                                   why, (long long)s->run, canary));
+}
+
 int64_t store_last_run(const struct store *s)
 {
     return s->run;
@@ -545,6 +553,9 @@ int store_open_read(const char *path, sqlite3 **ret_db, char *reterr, size_t ret
     if (!has_column(db, "sweeps", "written")) /* files before version 0.17 lack both */
         strbuf_adds(&views, "CREATE TEMP VIEW sweeps AS SELECT *, NULL AS written, NULL AS caveat "
                             "FROM main.sweeps;\n");
+    if (!has_column(db, "canaries", "not_known")) /* files before version 0.21 lack it */
+        strbuf_adds(&views, "CREATE TEMP VIEW canaries AS SELECT *, NULL AS not_known "
+                            "FROM main.canaries;\n");
     add_views(&views, "CREATE TEMP VIEW ",
               NULL); /* temporary views hide those of the file, which is not written to */
     sqlite3_exec(db, strbuf_str(&views), NULL, NULL, NULL);

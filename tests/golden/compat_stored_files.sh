@@ -52,6 +52,7 @@
 #   history-0.19.0.db  coalmine audit tests/golden/stored/history-0.19.0.yaml --prometheus URL --since 26h; and --incident for a deploy and an outage
 # Of 0.19.0:
 #   run-and-sweep-0.19.0.db  the commands of 0.18.1, and the comparison of 0.17.0
+#   run-0.20.0.db            coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db
 #   audit-0.19.0.db          the audit of 0.17.3
 #   incident-and-series-0.19.0.tar.gz  that deploy with --save, and `coalmine init --save-series` for two healthy days of `web`
 #   routed-, pods- and in-place-0.19.0.jsonl  what its operator left in `coalmine cluster` at 20 %, for tests/unit/test_release_upgrade.c
@@ -69,7 +70,8 @@ failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
 for name in audit-1 audit-0.17.3 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
     flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3 \
-    audit-0.18.1 history-0.18.1 history-0.19.0 run-and-sweep-0.18.1 flight-0.18.1 run-and-sweep-0.19.0 audit-0.19.0 quotes-0.19.0; do
+    audit-0.18.1 history-0.18.1 history-0.19.0 run-and-sweep-0.18.1 flight-0.18.1 run-and-sweep-0.19.0 audit-0.19.0 quotes-0.19.0 \
+    run-0.20.0; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -123,6 +125,12 @@ page_has '<h1>1 setting meets every expectation: as written' "$both" || fail "a 
 "$coalmine" sweep docs/whatif/istio.yaml --rps 5 --runs 10 --db "$both" >/dev/null 2>"$work/err" &&
     [ "$(sqlite3 "$both" 'SELECT count(*), (SELECT count(*) FROM compared_runs), (SELECT count(*) FROM sweeps) FROM summary')" = '6|6|2' ] ||
     fail "add a sweep to a file of 0.19.0: $(cat "$work/err")"
+
+both=$work/run-0.20.0.db
+page_has '<h1 class="good">v2 was promoted after' "$both" --run good || fail "a run of 0.20.0: $(cat "$work/err")"
+"$coalmine" simulate docs/whatif/shop/mailer.yaml --db "$both" >/dev/null 2>"$work/err" &&
+    [ "$(sqlite3 "$both" 'SELECT canary_name, not_known IS NOT NULL FROM summary')" = 'mailer|1' ] ||
+    fail "replace the runs in a file of 0.20.0: $(cat "$work/err")"
 
 "$coalmine" report "$work/audit-1.db" --html -o "$work/audit.html" 2>"$work/err" || fail "an audit: $(cat "$work/err")"
 grep -q '<figure>' "$work/audit.html" || fail "the page of an old audit has no picture"

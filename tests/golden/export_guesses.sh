@@ -109,12 +109,16 @@ test_a_latency_that_may_be_in_seconds_is_not_promoted() {
     is_known Succeeded 'request-duration: {csv: e.csv, unit: ms}'
     export_of -2 1 2x0.2 20x2.4
     is_not_known Succeeded "$latency"
+    export_of 0 1 20x4
+    is_not_known Succeeded "$latency"
+    says 'If these are seconds'
+    is_known Succeeded 'request-duration: {csv: e.csv, unit: ms}'
 }
 
 test_a_latency_whose_unit_changes_nothing_is_known() {
     export_of 0 1 20x0.2
     is_known Succeeded "$latency"
-    export_of 0 1 20x4
+    export_of 0 1 20x230
     is_known Succeeded "$latency"
     export_of 0 1 20x90
     file=slow.csv export_of 0 1 20x0.9

@@ -51,7 +51,7 @@ test_every_screen_names_the_fault_and_the_bake_time() {
     equals "$(sed -n 2p "$out")" "  c.yaml:9: rate.csv $onset. $advice"
     does_not_say 'its bound'
     report r.html
-    says "<h1 class=\"doubtful\">v2 was promoted after 8m, but the export $onset</h1>"
+    says "<h1 class=\"doubtful\">v2 was promoted after 8m (14:08:00), but the export $onset</h1>"
     says "$advice"
     report r.svg
     says "The export $onset."
@@ -123,7 +123,7 @@ END
     exits 0 "$coalmine" simulate s.yaml
     equals "$(grep 'turns bad' "$out")" "warning: shop: rate.csv $onset. $advice"
     report r.html --canary prod/cart
-    says '<h1 class="good">v2 was promoted after 8m</h1>'
+    says '<h1 class="good">v2 was promoted after 8m (14:08:00)</h1>'
 }
 
 test_a_stated_start_gets_no_later_clock_to_paste() {

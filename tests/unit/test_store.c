@@ -204,7 +204,7 @@ static const char *query(const char *sql)
 /* clang-format off */
 static const struct read_case { const char *sql, *want; } read_cases[] = {
     {"SELECT * FROM runs", "1|bad-release|scenarios/bad.yaml||default|keep-revision safe-rollback|-1|1000000|1120000|" COALMINE_VERSION "|||"},
-    {"SELECT * FROM canaries", "1|0|test|podinfo|Deployment|podinfo|istio|canary|60000|5|100"},
+    {"SELECT * FROM canaries", "1|0|test|podinfo|Deployment|podinfo|istio|canary|60000|5|100|"},
     {"SELECT canary, rollout, revision, from_revision, to_revision, began_ms, ended_ms, result FROM rollouts", "0|1|v2||0000000000000abc|1000000|1060000|failed"},
     {"SELECT tick, at_ms, ended_ms, kind, phase, phase_after FROM ticks ORDER BY seq", "1|1000000|1000005|analysis|Initialized|Progressing\n2|1060000|1060004|analysis|Progressing|Failed"},
     {"SELECT metric, kind, window_ms, value, min, max, bound, verdict, cause, event, text, canary_errors, canary_requests, primary_requests FROM checks ORDER BY seq",
@@ -531,7 +531,7 @@ static int steps_of_summary(int rollouts)
         "INSERT INTO runs VALUES (1, 'r', NULL, NULL, 'default', '', 1, 0, 9e9, 'v', NULL, NULL, "
         "NULL);"
         "INSERT INTO canaries VALUES (1, 0, 'n', 'c', 'Deployment', 'c', 'istio', 'canary', 1, 1, "
-        "50);"
+        "50, NULL);"
         "CREATE TEMP TABLE n AS WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n "
         "WHERE i < %d * 10 - 1) SELECT i FROM n;"
         "INSERT INTO rollouts SELECT 1, 0, i, i, 'v', NULL, NULL, i * 100, i * 100 + 50, 'failed', "

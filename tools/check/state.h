@@ -74,6 +74,7 @@ struct check {
 
     bool has_content; /* the current file */
     struct left_outs left_out;
+    struct left_outs unreadable; /* foreign files, until all Canaries are known */
     size_t encrypted_canaries;
     bool has_nameless[KIND_COUNT]; /* an encrypted object that any reference may mean */
     struct objects series,

@@ -130,19 +130,29 @@ static int list_rules(void)
     return EXIT_YES;
 }
 
+/* Check whether an info counts for --fail-on. An unreadable file may be another tool's template. */
+static bool has_failing_info(const struct findings *r)
+{
+    for (size_t i = 0; i < r->count; i++)
+        if (r->items[i].severity == SEVERITY_INFO && !r->items[i].known && r->items[i].rule != CM001)
+            return true;
+    return false;
+}
+
 static bool fails(const struct findings *r, const char *fail_on)
 {
     if (r->errors)
         return true;
     if (r->warnings && strcmp(fail_on, "error") != 0)
         return true;
-    return r->infos && strcmp(fail_on, "info") == 0;
+    return strcmp(fail_on, "info") == 0 && has_failing_info(r);
 }
 
-/* `piped`: standard input, or NULL. */
+/* `piped`: standard input, or NULL. `is_partial`: a path could not be read. */
 static void print_results(struct check *c, const struct args *args, enum check_format format,
-                          FILE *piped)
+                          FILE *piped, bool is_partial)
 {
+    const struct findings *r = check_findings(c);
     const char *color = args_get(args, "color", "auto");
     bool colored =
         strcmp(color, "always") == 0 ||
@@ -159,7 +169,10 @@ static void print_results(struct check *c, const struct args *args, enum check_f
     if (!args_has(args, "quiet")) {
         if (format == FORMAT_TEXT)
             check_counts(c, &out);
-        check_summary(c, &out);
+        if (is_partial && r->errors + r->warnings + r->infos == 0)
+            strbuf_adds(&out, "not everything was checked, because a path could not be read");
+        else
+            check_summary(c, &out);
         fprintf(format == FORMAT_TEXT || format == FORMAT_GITHUB ? stdout : stderr, "%s\n",
                 strbuf_str(&out));
         fflush(stdout);
@@ -258,7 +271,7 @@ static int check_inputs(struct check *c, const struct args *args, struct named_p
         return EXIT_WORLD;
     }
     check_finish(c);
-    print_results(c, args, format, piped);
+    print_results(c, args, format, piped, in.failed);
     fflush(stdout);
     if (check_missed_all_canaries(c)) {
         fprintf(stderr, "coalmine check: a Canary%s was left out, and none was checked\n",

@@ -21,6 +21,7 @@ void left_outs_add(struct left_outs *list, struct left_out item)
     item.file = arena_strdup(list->arena, item.file);
     item.folder = arena_strdup(list->arena, item.folder);
     item.why = item.why ? arena_strdup(list->arena, item.why) : NULL;
+    item.text = item.text ? arena_strdup(list->arena, item.text) : nullptr;
     item.next = NULL;
     if (!copy || !item.file || !item.folder)
         return;
@@ -28,6 +29,38 @@ void left_outs_add(struct left_outs *list, struct left_out item)
     *(list->last ? &list->last->next : &list->first) = copy;
     list->last = copy;
     list->count++;
+}
+
+void left_outs_add_unreadable(struct left_outs *list, const char *file, const char *text,
+                              size_t len, const struct diags *said, uint32_t line_base)
+{
+    const struct diag *error = said->items;
+    struct strbuf own = STRBUF_INIT;
+
+    if (said->errors == 0)
+        return;
+    while (error->severity != SEVERITY_ERROR)
+        error++;
+    strbuf_add(&own, text, len);
+    if (strstr(strbuf_str(&own), "apiVersion"))
+        left_outs_add(list, (struct left_out){.reason = LEFT_UNREADABLE,
+                                              .kind = "",
+                                              .file = file,
+                                              .line = error->line + line_base,
+                                              .folder = file,
+                                              .why = error->what,
+                                              .text = strbuf_str(&own)});
+    strbuf_release(&own);
+}
+
+bool left_out_has_name(const struct left_out *item, const char *name)
+{
+    static const char around[] = " \t\r\n\"'[]{},";
+
+    for (const char *at = item->text; at && *name && (at = strstr(at, name)) != nullptr; at++)
+        if (at > item->text && strchr(around, at[-1]) && strchr(around, at[strlen(name)]))
+            return true;
+    return false;
 }
 
 bool left_out_is_argo_kind(const char *kind)
@@ -57,6 +90,10 @@ const char *left_out_text(struct arena *arena, const struct left_out *item, cons
     struct strbuf b = STRBUF_INIT;
     const char *text;
 
+    if (item->reason == LEFT_UNREADABLE)
+        return or_default(
+            arena_printf(arena, "this file is left out, because it cannot be read: %s", item->why),
+            "");
     if (item->why)
         strbuf_addf(&b, "%s; run: ", item->why);
     else if (item->reason == LEFT_HIDDEN)

@@ -1,7 +1,7 @@
 /*
  * tools/paths/left_out.h — an object of flagger.app or of Argo Rollouts that cannot be read until
- * Helm or Kustomize has run, or that is in a hidden folder. The search for files lists these, and a
- * check turns them into findings for every verb.
+ * Helm or Kustomize has run, or that is in a hidden folder; or an unreadable file that a Canary may
+ * need. The search for files lists these, and a check turns them into findings for every verb.
  */
 #ifndef COALMINE_PATHS_LEFT_OUT_H
 #define COALMINE_PATHS_LEFT_OUT_H
@@ -17,7 +17,8 @@ enum left_out_reason {
     LEFT_UNLISTED,
     LEFT_IN_BASE,
     LEFT_ENCRYPTED,
-    LEFT_HIDDEN
+    LEFT_HIDDEN,
+    LEFT_UNREADABLE /* a file of any objects, which is not valid YAML */
 };
 
 struct left_out {
@@ -28,6 +29,7 @@ struct left_out {
     const char *folder; /* the chart or overlay to render, or the hidden folder */
     const char *name;   /* of Flux's Kustomization or Argo CD's Application */
     const char *why;    /* NULL = the reason's usual words */
+    const char *text;   /* of an unreadable file */
     struct input_id object_file; /* of an object that is unlisted or in a base */
     struct left_out *next;
 };
@@ -38,8 +40,17 @@ struct left_outs {
     struct left_out *first, *last;
     size_t count;
 };
-/* Append an item, with copies of its file, folder and words. The arena remembers a failure. */
+/* Append an item, with copies of its file, folder and texts. The arena remembers a failure. */
 void left_outs_add(struct left_outs *list, struct left_out item);
+
+/*
+ * Append a file with the reading errors `said`, if its text may have Kubernetes objects. The text
+ * is copied. `line_base` lines of the file precede it.
+ */
+void left_outs_add_unreadable(struct left_outs *list, const char *file, const char *text,
+                              size_t len, const struct diags *said, uint32_t line_base);
+/* Check whether an unreadable file has `name` as a value, and so may define or use that object. */
+bool left_out_has_name(const struct left_out *item, const char *name);
 
 /*
  * Check whether the item is an object of Argo Rollouts. Those matter only to a run that was asked

@@ -225,7 +225,7 @@ void page_fact(struct strbuf *out, const char *name, const char *value)
     strbuf_adds(out, "</dd></div>\n");
 }
 
-static void add_time_of_day(const struct page *p, struct strbuf *b, double seconds)
+void page_add_time_of_day(const struct page *p, struct strbuf *b, double seconds)
 {
     char date[KUBE_TIME_MAX];
 
@@ -250,7 +250,7 @@ static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,
         break;
     case PAGE_MOMENT:
         drawing_add_duration_text(b, value);
-        add_time_of_day(p, b, value);
+        page_add_time_of_day(p, b, value);
         break;
     case PAGE_PERCENT:
         strbuf_addf(b, "%.2f%%", value * 100);

@@ -40,6 +40,9 @@ void page_figure(struct page *p, struct strbuf *out, page_drawing *drawing, cons
 /* Fill the footer with the command that prints the page's figures, which `view` has. */
 void page_add_command(struct page *p, const struct page_origin *origin, const char *view);
 
+/* Append the time of day at `seconds` of the run, as in " (14:37:00)", if the run has a date. */
+void page_add_time_of_day(const struct page *p, struct strbuf *b, double seconds);
+
 /* Below, texts are plain: they are escaped here. */
 void page_fact(struct strbuf *out, const char *name, const char *value);
 

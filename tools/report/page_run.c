@@ -265,7 +265,8 @@ static void add_tables(struct page *p)
     add_events(p);
     page_table(p, page_slot(p, "rollouts"),
                drawing_query(&p->d, "SELECT run_name, namespace || '/' || canary_name, revision, "
-                                    "result, took_s, checks, failed_checks, max_weight || '%' "
+                                    "result || iif(not_known IS NULL, '', ' (not known)'), "
+                                    "took_s, checks, failed_checks, max_weight || '%' "
                                     "FROM summary WHERE (SELECT count(*) FROM rollouts) > 1"),
                rollouts, 8, "The view summary", ROWS_MAX);
 }

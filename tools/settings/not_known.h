@@ -12,9 +12,5 @@ bool not_known_for_run(struct strbuf *out, const struct trial *t);
 bool not_known_for_any_start(const struct trial *t);
 /* Append a line for each simplification that matters to this trial, but leaves its result known. */
 void not_known_footnotes(struct strbuf *out, const struct trial *t);
-/* Check whether the run still read this export one step after its last row, or later. */
-bool export_ends_too_soon(const struct metric_export *e, const struct record *record);
-/* Check whether a check of the recorded run had no value, because this export lacks its row. */
-bool export_lacks_row(const struct metric_export *e, const struct record *record);
 
 #endif

@@ -1,4 +1,7 @@
-/* Findings about what was not read: charts (CM019), patches (CM020), hidden folders (CM023). */
+/*
+ * Findings about what was not read: charts (CM019), patches (CM020), hidden folders (CM023), and
+ * unreadable files that a Canary may need (CM001, as an info).
+ */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +12,8 @@
 
 bool finding_is_left_out(const struct finding *f)
 {
-    return f->rule == CM019 || f->rule == CM020 || f->rule == CM021 || f->rule == CM023;
+    return f->rule == CM019 || f->rule == CM020 || f->rule == CM021 || f->rule == CM023 ||
+           (f->rule == CM001 && f->severity == SEVERITY_INFO);
 }
 
 static enum rule_id rule_of(const struct left_out *item)
@@ -104,6 +108,29 @@ void check_deploy_patches(struct check *c, const struct node *root)
         report_patches(c, node_at(source, "kustomize", "patches", NULL), item);
 }
 
+/* Report an unreadable file. It may be a template for another tool, so it fails no command. */
+static void report_unreadable(struct check *c, const struct left_out *item)
+{
+    uint32_t file = 0;
+
+    while (file < c->file_count && strcmp(c->files[file], item->file) != 0)
+        file++;
+    if (file == c->file_count && check_begin_file(c, item->file) != 0)
+        c->no_memory = true;
+    else
+        check_find_at(c, SEVERITY_INFO, CM001, file, item->line, 0, "",
+                      "a Canary may need its objects; correct it, or render it if it is a template",
+                      left_out_text(c->keep, item, "check"));
+}
+
+static bool names_a_target(const struct check *c, const struct left_out *item)
+{
+    for (size_t i = 0; i < c->targets.count; i++)
+        if (left_out_has_name(item, c->targets.items[i].name))
+            return true;
+    return false;
+}
+
 /*
  * Report an unchecked object or patch in a file that was skipped. Nothing else in that file is
  * checked, so only the suppression comments for this rule count.
@@ -113,6 +140,10 @@ static void report_in_own_file(struct check *c, const struct left_out *item)
     const char *text;
     size_t len;
 
+    if (item->reason == LEFT_UNREADABLE) {
+        report_unreadable(c, item);
+        return;
+    }
     if (check_begin_file(c, item->file) != 0) {
         c->no_memory = true;
         return;
@@ -167,6 +198,9 @@ void check_left_out_finish(struct check *c)
 
     for (; item; item = item->next)
         check_add_left_out(c, item);
+    for (item = c->unreadable.first; item; item = item->next)
+        if (names_a_target(c, item))
+            check_add_left_out(c, item);
     all = arena_alloc(c->keep, (c->left_out.count + 1) * sizeof *all);
     if (!all) {
         c->no_memory = true;

@@ -108,6 +108,8 @@ static void read_file(struct named_path *p, struct inputs *in, const char *path,
     diags_init(&said, arena);
     rc = node_parse_all(arena, &said, path, bytes, len, NULL, &docs);
     is_meant = is_named || (rc == 0 ? !scenario_root(&docs) : strstr(bytes, "flagger.app") != NULL);
+    if (!is_meant && !part)
+        left_outs_add_unreadable(&in->left_out, path, bytes, len, &said, 0);
     for (size_t i = 0; is_meant && !part && i < said.count; i++)
         diags_add(&p->diags, &said.items[i]);
     for (size_t i = 0; is_meant && rc == 0 && i < docs.count; i++)
@@ -132,6 +134,26 @@ static void read_files(struct named_path *p, struct inputs *in, const enum given
     (void)objects_index(&p->objects);
 }
 
+/*
+ * Check whether a Canary may need an unreadable file of a path. A path without a Canary serves one
+ * that the scenario has elsewhere.
+ */
+static bool may_be_needed(const struct named_path *p, const struct left_out *item)
+{
+    bool has_canary = false;
+
+    for (size_t i = 0; i < p->objects.count; i++) {
+        const struct object *o = &p->objects.items[i];
+
+        if (strcmp(o->kind, "Canary") != 0)
+            continue;
+        if (left_out_has_name(item, node_text(node_at(o->spec, "targetRef", "name", NULL))))
+            return true;
+        has_canary = true;
+    }
+    return !has_canary;
+}
+
 static void read_path(struct named_paths *all, struct named_path *p)
 {
     struct strbuf talk = STRBUF_INIT;
@@ -140,7 +162,8 @@ static void read_path(struct named_paths *all, struct named_path *p)
     inputs_find(&in, &p->word, 1);
     read_files(p, &in, NULL);
     for (const struct left_out *item = in.left_out.first; item; item = item->next) {
-        left_outs_add(&all->left_out, *item);
+        if (item->reason != LEFT_UNREADABLE || may_be_needed(p, item))
+            left_outs_add(&all->left_out, *item);
         p->has_unlisted |= item->reason == LEFT_UNLISTED;
     }
     if (p->objects.count == 0)
