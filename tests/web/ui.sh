@@ -12,4 +12,4 @@ BUILD=$(realpath "${BUILD:-build}")
 export BUILD
 cd ui && npm run --silent check || exit 1
 # This reporter ends with the tests that failed, and why.
-for name in people choices approvals waits quiet editor reports many obstacles; do node --test --test-reporter=spec "test/$name.test.js" || exit 1; done
+for name in people choices approvals waits quiet editor replay reports many obstacles; do node --test --test-reporter=spec "test/$name.test.js" || exit 1; done

@@ -44,6 +44,7 @@ static const char *read_question(struct playing *p, const cJSON *body)
     const char *wrong = play_settings_read(p, body);
 
     p->yaml = json_str(body, "yaml");
+    p->name = json_str(body, "canary");
     p->base = json_str(body, "base");
     p->file = json_str(body, "file");
     if (!cJSON_IsObject(body) || !p->yaml)
@@ -188,14 +189,22 @@ int play_parse_objects(struct arena *arena, const char *yaml, struct manifests *
     return rc;
 }
 
-int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
+/* An edit may have renamed or removed the chosen Canary. The first one then takes its place. */
+static const struct document *chosen_canary(const struct manifests *all, const char *name)
+{
+    const struct document *named = manifests_canary(all, name, 0);
+
+    return named ? named : manifests_canary(all, NULL, 0);
+}
+
+int play_parse(struct arena *arena, struct diags *diags, const char *yaml, const char *name,
                const struct document **ret_canary)
 {
     struct manifests all;
     int rc = parse_all(arena, diags, yaml, NULL, &all);
     const bool fits = !is_too_large(yaml);
 
-    *ret_canary = fits ? manifests_canary(&all, NULL, 0) : NULL;
+    *ret_canary = fits ? chosen_canary(&all, name) : NULL;
     return fits ? rc : -E2BIG;
 }
 
@@ -209,7 +218,6 @@ static void read_model(struct playing *p, const struct manifests *all, const str
                                        .assumes_load = true, .healthy = &p->healthy};
     const struct whatif_source source = {.doc = doc, .canary = p->canary};
 
-    p->files = *all;
     p->model = whatif_model_default();
     whatif_files_metrics(&files, &source);
     whatif_files_healthy(&files, &source);
@@ -244,7 +252,8 @@ static int read_canary(struct playing *p, struct diags *diags)
 
     if (rc != 0)
         return rc;
-    doc = manifests_canary(&all, NULL, 0);
+    p->files = all;
+    p->doc = doc = chosen_canary(&all, p->name);
     if (!doc) {
         p->why = "there is no Canary of flagger.app/v1beta1 in the text";
         return -ENOENT;
@@ -289,8 +298,7 @@ static void add_pods(struct strbuf *out, struct playing *p)
     const struct canary_options options = {.deviations = p->deviations};
     cJSON *pods;
 
-    p->with_pods =
-        healthy_release_of(&p->files, manifests_canary(&p->files, NULL, 0), &options, NULL);
+    p->with_pods = healthy_release_of(&p->files, p->doc, &options, NULL);
     if (!healthy_release_is_slow(p->with_pods))
         return;
     pods = build_object("count", build_int(p->with_pods.pods), "addedMs",
@@ -298,6 +306,31 @@ static void add_pods(struct strbuf *out, struct playing *p)
     strbuf_adds(out, ",\n\"pods\":");
     json_add_to(out, pods);
     json_free(pods);
+}
+
+static cJSON *build_canary_name(const struct document *doc)
+{
+    return build_strf("%s/%s", document_namespace(doc), document_name(doc));
+}
+
+/* Append `"canary":…,"canaries":…` if the text has several Canaries to choose from. */
+static void add_canaries(struct strbuf *out, const struct playing *p)
+{
+    cJSON *names, *chosen;
+
+    if (!p->doc || !manifests_canary(&p->files, NULL, 1))
+        return;
+    names = build_list(NULL);
+    for (size_t i = 0; i < p->files.count; i++)
+        if (document_is(&p->files.items[i], "Canary"))
+            build_append(names, build_canary_name(&p->files.items[i]));
+    chosen = build_canary_name(p->doc);
+    strbuf_adds(out, ",\n\"canary\":");
+    json_add_to(out, chosen);
+    strbuf_adds(out, ",\"canaries\":");
+    json_add_to(out, names);
+    json_free(chosen);
+    json_free(names);
 }
 
 static void add_all(struct strbuf *out, struct playing *p)
@@ -312,6 +345,7 @@ static void add_all(struct strbuf *out, struct playing *p)
     }
     rc = p->why ? -E2BIG : read_canary(p, &diags);
     add_findings(out, p);
+    add_canaries(out, p);
     if (rc == 0) {
         strbuf_adds(out, ",\n\"requests\":");
         whatif_add_number(out, p->healthy.rps);

@@ -1,4 +1,6 @@
 /* How often the verdict of a policy is wrong: on a healthy release, and on a bad one. */
+#include <math.h>
+
 #include "tools/ui/play_parts.h"
 #include "tools/whatif/files.h"
 #include "tools/whatif/odds.h"
@@ -87,6 +89,19 @@ static void add_odds(struct strbuf *out, const struct playing *p, const struct w
     odds_write_json(out, &odds);
 }
 
+/*
+ * Return the errors of the release that stands opposite the user's: a healthy one if that is bad,
+ * and otherwise a bad one. The usual shares give way to bounds that put them on the wrong side.
+ */
+static double opposite_errors(const struct whatif_result *played)
+{
+    const double allowed = played->allowed_errors;
+
+    if (played->bad)
+        return PLAY_GOOD_ERRORS <= allowed ? PLAY_GOOD_ERRORS : allowed / 10;
+    return PLAY_BAD_ERRORS > allowed ? PLAY_BAD_ERRORS : fmin(1, 2 * allowed);
+}
+
 void play_chances(struct strbuf *out, struct playing *p)
 {
     struct release played = {p->errors, p->p99_ms};
@@ -104,10 +119,10 @@ void play_chances(struct strbuf *out, struct playing *p)
         return;
     }
     rc = play_many(p, &played, &played_result);
-    if (rc == 0 && !played_result.bad)
-        other.errors = PLAY_BAD_ERRORS;
-    if (rc == 0)
+    if (rc == 0) {
+        other.errors = opposite_errors(&played_result);
         rc = play_many(p, &other, &other_result);
+    }
     if (rc == POLICY_TOO_MANY_METRICS && !p->why)
         p->why = "chances are not known: this policy has more than nine metrics";
     if (rc != 0) {
@@ -119,6 +134,10 @@ void play_chances(struct strbuf *out, struct playing *p)
         return;
     }
     add_odds(out, p, &played_result);
+    if (!played_result.bad && !other_result.bad) {
+        p->why = p->why ? p->why : "there are no chances, because the bounds allow any error rate";
+        return;
+    }
     strbuf_addf(out, ",\n\"chances\":{\"runs\":%u,\"allowedErrors\":", runs_of(p));
     whatif_add_number(out, played_result.allowed_errors);
     if (played_result.bad) {

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { post } from "./api";
 import { Ending, LATE_PROMOTION, sentence } from "./parts";
-import { day } from "./words";
+import { clock, day, exactDuration } from "./words";
 
 interface End {
   at: string;
@@ -12,7 +12,13 @@ interface Decided {
   releases: { id: string; was: string; would: string; undecided: string | null; group?: string; recorded: End; changed: End }[];
 }
 
-export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
+/** How the time of the changed ending differs from the recorded one. */
+function shiftOf(recorded: End, changed: End): string {
+  const ms = Date.parse(changed.at) - Date.parse(recorded.at);
+  return ms === 0 ? "" : `, ${exactDuration(ms)} ${ms < 0 ? "earlier" : "later"}`;
+}
+
+export function Decide({ rollout, yaml, canary }: { rollout: string; yaml: string; canary?: string }) {
   const [decided, setDecided] = useState<Decided | null>(null);
   const [problem, setProblem] = useState("");
   const [namespace, name] = rollout.split("/");
@@ -23,7 +29,7 @@ export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
     setProblem("");
     const timer = setTimeout(
       () =>
-        post<Decided>("decide", { namespace, name, yaml }, end.signal).then(setDecided, (error: Error) => {
+        post<Decided>("decide", { namespace, name, yaml, canary }, end.signal).then(setDecided, (error: Error) => {
           if (!end.signal.aborted) setProblem(error.message);
         }),
       400,
@@ -32,7 +38,7 @@ export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
       clearTimeout(timer);
       end.abort();
     };
-  }, [yaml]);
+  }, [yaml, canary]);
   return (
     <section aria-live="polite">
       <h2>Its past releases with this spec</h2>
@@ -56,9 +62,14 @@ export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
                 <th scope="row">{day(r.recorded.at)}</th>
                 <td data-label="was">
                   <Ending words={r.recorded.late ? LATE_PROMOTION : r.was} />
+                  <small>at {clock(r.recorded.at)}</small>
                 </td>
                 <td data-label="would have been">
                   <Ending words={r.changed.late ? LATE_PROMOTION : r.would} />
+                  <small>
+                    at {clock(r.changed.at)}
+                    {!r.undecided && shiftOf(r.recorded, r.changed)}
+                  </small>
                   {r.undecided && <small>this spec needs results of {r.undecided} that were not recorded</small>}
                   {r.group && <small>by its own checks; the rest of group {r.group} was not replayed</small>}
                 </td>

@@ -2,7 +2,7 @@
 import { Chart, type Point, type Series } from "./chart";
 import type { Finding } from "./editor";
 import { Fact, Icon, sentence, Warning } from "./parts";
-import { afterwards, duration, exactDuration, isPromoted, number, percent, share } from "./words";
+import { afterwards, exactDuration, isPromoted, number, percent, share } from "./words";
 
 interface RunRow {
   atMs: number;
@@ -13,6 +13,8 @@ interface RunRow {
   metric?: string;
   verdict?: string;
   value?: number | null;
+  /** The check has passed without data, so it has no value. */
+  assumed?: boolean;
   min?: number;
   max?: number;
   type?: string;
@@ -25,6 +27,7 @@ export interface Run {
   rows: RunRow[];
   notKnown?: string;
   warnings?: string[];
+  notes?: string[];
 }
 interface Chance {
   errors: number;
@@ -48,6 +51,9 @@ export interface Answer {
   findings: Finding[];
   /** The file as which the text was checked, together with the other files; absent if it was checked alone. */
   checkedAs?: string;
+  /** If the text has several Canaries: all of them, and the simulated one, as `NAMESPACE/NAME`. */
+  canaries?: string[];
+  canary?: string;
   summary: { documents: number; errors: number; warnings: number; infos: number };
   explain?: {
     promoted: boolean;
@@ -80,13 +86,28 @@ function whyBack(run: Run): string {
   return (before?.type === "Warning" ? before.message : events[back]?.message) ?? "";
 }
 
-const forPods = ({ count, addedMs }: Pods) => `about ${duration(addedMs)} for its ${count === 1 ? "pod" : `${count} pods`}`;
+const forPods = ({ count, addedMs }: Pods) => `about ${exactDuration(addedMs)} for its ${count === 1 ? "pod" : `${count} pods`}`;
+
+const endings: Partial<Record<string, string>> = { Succeeded: "is promoted", Failed: "is rolled back" };
 
 export function Verdict({ run, why, odds, pods }: Pick<Answer, "run" | "why" | "odds" | "pods">) {
   const end = run?.canaries[0];
   if (!run || !end) return <p class="verdict">{why ? sentence(why) : "Nothing to simulate."}</p>;
-  const after = end.settledMs == null ? "" : ` ${duration(end.settledMs)} after the start`;
+  const after = end.settledMs == null ? "" : ` ${exactDuration(end.settledMs)} after the start`;
   const most = Math.max(0, ...run.rows.map((row) => (row.kind === "routes" ? shareOf(row) : 0)));
+  if (run.notKnown)
+    return (
+      <p class="verdict">
+        <Icon shape="wait" /> Not known: {run.notKnown}
+        {run.warnings?.map((warning) => (
+          <small>{warning}</small>
+        ))}
+        <small>
+          In this simulation, the release {endings[end.phase] ? endings[end.phase] + after : "does not end"}.{" "}
+          {odds && `By chance, ${share(odds.promoted / odds.runs)} of such releases are promoted.`}
+        </small>
+      </p>
+    );
   if (odds)
     return (
       <p class="verdict">
@@ -102,7 +123,7 @@ export function Verdict({ run, why, odds, pods }: Pick<Answer, "run" | "why" | "
       <Icon shape="good" /> Promoted{after}
       {pods && end.settledMs != null && end.settledMs > pods.addedMs && (
         <small>
-          That is {duration(end.settledMs - pods.addedMs)}, and {forPods(pods)}.
+          That is {exactDuration(end.settledMs - pods.addedMs)}, and {forPods(pods)}.
         </small>
       )}
     </p>
@@ -113,20 +134,20 @@ export function Verdict({ run, why, odds, pods }: Pick<Answer, "run" | "why" | "
     </p>
   ) : (
     <p class="verdict">
-      <Icon shape="wait" /> {end.phase} after {duration(run.endMs)}: it does not end by itself
+      <Icon shape="wait" /> {end.phase} after {exactDuration(run.endMs)}: it does not end by itself
     </p>
   );
 }
 
-/** Stands for the verdict of a scenario that `simulate` marks with "?". */
-export function NotKnown({ run }: { run: Run }) {
+/** What the terminal says below a scenario's verdict. A verdict that is not known has the warnings itself. */
+export function Remarks({ run }: { run: Run }) {
   return (
-    <p class="verdict">
-      <Icon shape="wait" /> Not known: {run.notKnown}
-      {run.warnings?.map((warning) => (
-        <small>{warning}</small>
+    <>
+      {!run.notKnown && run.warnings?.map((warning) => <p>{warning}</p>)}
+      {run.notes?.map((note) => (
+        <p class="soft">{note}</p>
       ))}
-    </p>
+    </>
   );
 }
 
@@ -147,11 +168,15 @@ export function Chances({ chances, pods }: { chances: NonNullable<Answer["chance
   );
   return (
     <dl class="facts chances">
-      {one("False rollbacks", chances.falseRollback, (ms) => `promoted ${duration(ms + (pods?.addedMs ?? 0))} after the start`)}
+      {one(
+        "False rollbacks",
+        chances.falseRollback,
+        (ms) => `promoted ${exactDuration(ms + (pods?.addedMs ?? 0))} after the start`,
+      )}
       {one(
         "Bad releases missed",
         chances.missedFault,
-        (ms) => `rolled back ${duration(ms)} after the start${pods ? ", plus the wait for their pods" : ""}`,
+        (ms) => `rolled back ${exactDuration(ms)} after the start${pods ? ", plus the wait for their pods" : ""}`,
       )}
     </dl>
   );
@@ -167,7 +192,7 @@ export function Course({ run }: { run: Run }) {
       weights.push(
         promoted && row.atMs === back ? { at: row.atMs, weight: 100, promoted } : { at: row.atMs, weight: shareOf(row) },
       );
-    if (row.kind !== "check" || !row.metric) continue;
+    if (row.kind !== "check" || !row.metric || row.assumed) continue;
     const series = metrics.get(row.metric) ?? { metric: row.metric, min: row.min, max: row.max, points: [] };
     series.points.push({ at: row.atMs, value: row.value ?? null, good: row.verdict === "pass" });
     metrics.set(row.metric, series);

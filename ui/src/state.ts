@@ -14,6 +14,8 @@ export interface Played extends Settings {
   base?: string;
   /** The file of the command line that it was taken from. It is checked together with the others. */
   file?: string;
+  /** Which of several Canaries in the text is simulated. Without it, the first one is. */
+  canary?: string;
   /** These two are absent until somebody chooses them. The server then takes those of the healthy service. */
   requests?: number;
   latencyMs?: number;
@@ -66,6 +68,7 @@ export async function fromLink(text: string): Promise<Played | null> {
       namespace,
       stated,
       file: typeof read.file === "string" ? read.file : undefined,
+      canary: typeof read.canary === "string" ? read.canary : undefined,
       requests: number(read.requests),
       errors: number(read.errors) ?? played.errors,
       latencyMs: number(read.latencyMs),

@@ -19,7 +19,14 @@ export interface Taken {
   problem?: string;
 }
 
-const nameOf = ({ name }: File) => (name === "-" ? "standard input" : name.split("/").pop());
+/** The shortest end of a file's path that no other file has. */
+function nameOf({ name }: File, files: File[]): string {
+  if (name === "-") return "standard input";
+  const endOf = (path: string, count: number) => path.split("/").slice(-count).join("/");
+  let count = 1;
+  while (files.some((other) => other.name !== name && endOf(other.name, count) === endOf(name, count))) count++;
+  return endOf(name, count);
+}
 
 const HEALTHY_ERRORS = 0.001;
 
@@ -71,8 +78,8 @@ export async function begin(about: About | null): Promise<Bench> {
   if (named) {
     const bench = benchOf({ yaml: named.yaml, file: named }, about);
     if (!linked) return bench;
-    const { requests, errors, latencyMs } = linked;
-    return { ...bench, played: { ...bench.played, requests, errors, latencyMs }, touched: true };
+    const { canary, requests, errors, latencyMs } = linked;
+    return { ...bench, played: { ...bench.played, canary, requests, errors, latencyMs }, touched: true };
   }
   if (linked) {
     const file = files.find(({ name }) => name === linked.file);
@@ -81,7 +88,7 @@ export async function begin(about: About | null): Promise<Bench> {
     return { played: linked, taken: { yaml, rollout, file }, touched: true };
   }
   const otherwise: Taken = files[0] ? { yaml: files[0].yaml, file: files[0] } : { yaml: example };
-  const instead = files[0] ? nameOf(files[0]) : "an example";
+  const instead = files[0] ? nameOf(files[0], files) : "an example";
   const taken: Taken = rollout
     ? await fromCluster(rollout).catch((error: Error) => ({
         ...otherwise,
@@ -113,7 +120,7 @@ export function Take({ files, taken, take, fail }: Props) {
     <div class="bar">
       {files.map((file) => (
         <button aria-pressed={taken.file?.name === file.name} onClick={() => take({ yaml: file.yaml, file })}>
-          {nameOf(file)}
+          {nameOf(file, files)}
         </button>
       ))}
       <select aria-label="Choose a Canary" onChange={choose}>

@@ -8,10 +8,10 @@ export function exactDuration(ms: number): string {
   const part = (count: number, unit: string) => (count >= 1 ? `${Math.floor(count)}${unit}` : "");
   return part(s / 3600, "h") + part((s % 3600) / 60, "m") + part(s % 60, "s") || "0s";
 }
-/** The same, but the longer it is, the less exact. */
+/** For a time that keeps running: the longer it is, the less exact. A result gets exactDuration(). */
 export function duration(ms: number): string {
   const s = Math.round(Math.abs(ms) / 1000);
-  if (s >= 172_800) return `${Math.floor(s / 86_400)}d`;
+  if (s >= 172_800) return `${Math.floor(s / 86_400)}d${s % 86_400 >= 3600 ? `${Math.floor((s % 86_400) / 3600)}h` : ""}`;
   const unit = s < 600 ? 1 : s < 86_400 ? 60 : 3600;
   return exactDuration(Math.floor(s / unit) * unit * 1000);
 }

@@ -1,6 +1,6 @@
 // The editor agrees with the terminal, its copies give the same result elsewhere, and it loses no edit.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { after, afterEach, before, test as unlimited } from "node:test";
 import { fileURLToPath } from "node:url";
 import { barriers, closeTabs, open, redrawn, tab } from "./browser.js";
@@ -238,4 +238,153 @@ test("the odds stand in place of a verdict that chance decides", async (t) => {
   const page = await visit(folder.serve("cart.yaml"));
   await makeHealthy(page);
   await page.getByText(/The release below has average requests, and is promoted .* after the start/).waitFor();
+});
+
+// ---- what the editor does not know, or cannot simulate ----
+
+const verdictOf = async (page, text) => {
+  await page.locator(".verdict").getByText(text).waitFor();
+  return (await page.locator(".verdict").innerText()).trim();
+};
+/** A Canary whose metric `errors` has a template with this provider and query. */
+function withTemplate(provider, query) {
+  const metadata = { name: "errors", namespace: "prod" };
+  return [
+    ...cart({ metrics: [{ name: "errors", templateRef: { name: "errors" }, thresholdRange: { max: 1 }, interval: "1m" }] }),
+    { apiVersion: "flagger.app/v1beta1", kind: "MetricTemplate", metadata, spec: { provider, query } },
+  ];
+}
+
+test("a metric that is not evaluated gives no promotion, here or in the copied scenario", async (t) => {
+  const datadog = { type: "datadog", secretRef: { name: "datadog" } };
+  const folder = folderOf(t, { "cart.yaml": withTemplate(datadog, "sum:trace.http.request.errors{env:prod}.as_count()") });
+  const { said } = await folder.verb("simulate", "cart.yaml", "--errors", "5%");
+  const [, reason] = /not known: (.*)/.exec(said);
+  const page = await visit(folder.serve("cart.yaml"));
+  const verdict = await verdictOf(page, "In this simulation");
+  assert.ok(verdict.startsWith(`Not known: ${reason}\n`), verdict);
+  assert.ok(verdict.includes(`promoted ${/Succeeded at (\w+)/.exec(said)[1]} after the start`), verdict);
+  assert.equal(await page.locator(".verdict.good, .outcome circle.good").count(), 0, "nothing is shown as a pass");
+
+  folder.write("copy.yaml", await copied(page, "scenario"));
+  const copy = await folder.verb("simulate", "copy.yaml");
+  assert.equal(copy.code, 0, copy.said);
+  assert.ok(copy.said.includes(`? prod/cart: not known: ${reason}`), copy.said);
+  assert.doesNotMatch(copy.said, /✓/);
+});
+
+test("a scenario whose export ends early gives no promotion", async (t) => {
+  const folder = folderOf(t, {
+    "cart.yaml": cart(),
+    "short.csv": "time,value\n0,100\n60,100\n120,100\n",
+    "replay.yaml": "canary: cart.yaml\nmetrics: {request-success-rate: {csv: short.csv}}\n",
+  });
+  const page = await visit(folder.serve("replay.yaml"));
+  await page.getByRole("link", { name: "Simulate", exact: true }).click();
+  assert.match(await verdictOf(page, "In this simulation"), /^Not known: short\.csv ends before the verdict/);
+  await page.getByText("request-duration has no data, so its values are assumed").waitFor();
+});
+
+test("a copied scenario has the address of its template, but no secret", async (t) => {
+  const pods = 'namespace="{{ namespace }}", pod=~"{{ target }}-[0-9a-z]+-[0-9a-z]+"';
+  const rate = (more) => `sum(rate(http_requests_total{${pods}${more}}[1m]))`;
+  const provider = {
+    type: "prometheus",
+    address: "http://ann:planted@prometheus.test:9090/metrics?token=planted",
+    headers: { Authorization: ["planted"] },
+  };
+  const folder = folderOf(t, {
+    "cart.yaml": withTemplate(provider, `100 * (${rate(', code=~"5.."')} or vector(0)) / ${rate("")}`),
+  });
+  const page = await visit(folder.serve("cart.yaml"));
+  const scenario = await copied(page, "scenario");
+  assert.match(scenario, /address: http:\/\/prometheus\.test:9090\/metrics\n/);
+  assert.doesNotMatch(scenario, /planted/);
+  folder.write("copy.yaml", `expect: {phase: Failed}\n${scenario}`);
+  for (const command of ["simulate", "test"]) {
+    const { code, said } = await folder.verb(command, "copy.yaml");
+    assert.equal(code, 0, said);
+  }
+});
+
+test("an unreadable Deployment is among the findings", async (t) => {
+  const app = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: cart, namespace: prod}\nspec:\n  replicas: [4\n";
+  const page = await visit(folderOf(t, { "cart.yaml": [cart()[1]], "app.yaml": app }).serve("."));
+  const findings = page.getByRole("list", { name: "Findings" });
+  await findings.getByText(/app\.yaml:5, info This file is left out, because it cannot be read/).waitFor();
+});
+
+test("durations are as exact as in the terminal", async (t) => {
+  for (const [interval, time] of [
+    ["105s", "10m30s"],
+    ["10h1m", "60h6m"],
+  ]) {
+    const folder = folderOf(t, { "cart.yaml": [cart({ interval })[1]] });
+    assert.equal(await promotedAfter(folder, "cart.yaml"), time);
+    const page = await visit(folder.serve("cart.yaml"));
+    await makeHealthy(page);
+    await showsPromotion(page, time);
+  }
+});
+
+test("the healthy and the bad release lie on either side of the bound", async (t) => {
+  for (const [min, healthy, bad] of [
+    [90, "5%", "20%"],
+    [99, "0.1%", "5%"],
+    [99.95, "0.01%", "5%"],
+  ]) {
+    const metrics = [{ name: "request-success-rate", thresholdRange: { min }, interval: "1m" }];
+    const page = await visit(folderOf(t, { "cart.yaml": cart({ metrics }) }).serve("cart.yaml"));
+    await page.locator(".chances").waitFor();
+    const errors = [...(await page.locator(".chances").innerText()).matchAll(/With (\S+) errors/g)].map(([, share]) => share);
+    assert.deepEqual(errors, [healthy, bad]);
+  }
+});
+
+test("files of one name have different buttons, and each Canary of a file can be chosen", async (t) => {
+  const folder = folderOf(t);
+  for (const name of ["eu", "us"]) mkdirSync(folder.path(name));
+  folder.write("eu/canary.yaml", cart());
+  folder.write("us/canary.yaml", [...application("search", { interval: "1m" }), ...application("login", { interval: "5m" })]);
+  const page = await visit(folder.serve("."));
+  await page.getByRole("button", { name: "eu/canary.yaml", exact: true }).waitFor();
+  await page.getByRole("button", { name: "us/canary.yaml", exact: true }).click();
+  await page.getByLabel("Simulated Canary").selectOption("prod/login");
+  await makeHealthy(page);
+  const time = await promotedAfter(folder, "us", "--name", "login");
+  await verdictOf(page, `Promoted ${time} after`);
+  assert.match(await copied(page, "scenario"), /name: login/);
+  const other = await visit(folderOf(t).serve(/'(.*)'/.exec(await copied(page, "as a command"))[1]));
+  await verdictOf(other, `Promoted ${time} after`);
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+});
+
+const typed = `apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: search, namespace: prod}
+spec:
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: search}
+  service: {port: 80}
+  analysis:
+    interval: 1m
+    threshold: 3
+    stepWeight: 20
+`;
+
+test("a misspelt field marks only its own line", async (t) => {
+  const page = await visit(folderOf(t, { "search.yaml": typed.replace("threshold", "treshold") }).serve("search.yaml"));
+  const errors = page.getByRole("list", { name: "Findings" }).locator(".error b");
+  await errors.first().waitFor();
+  assert.deepEqual([...new Set(await errors.allInnerTexts())], ["Line 9, error"]);
+});
+
+test("a file with a syntax error has a verdict line, and not that of another file", async (t) => {
+  const folder = folderOf(t, { "cart.yaml": cart(), "search.yaml": typed.replace("threshold: 3", "threshold: [3") });
+  const page = await visit(folder.serve("."));
+  await verdictOf(page, "Rolled back");
+  await page.getByRole("button", { name: "search.yaml" }).click();
+  await verdictOf(page, "Fix its errors to simulate it.");
+  await until("the address names the file", () => page.url().endsWith("search.yaml"));
+  await page.reload();
+  await verdictOf(page, "Fix its errors to simulate it.");
 });

@@ -90,6 +90,7 @@ test("the report of an export has the time of day, and the rule of the bake time
   await succeeds(folder, "simulate replay.yaml --db march.db");
   const page = await report(folder, "march.db");
   assert.deepEqual(await tableAfter(page, "Failed checks").locator("td:first-child").allInnerTexts(), ["7m (14:37:00)"]);
+  assert.match(await page.locator("h1").innerText(), /rolled back after 7m, .* \(14:37:00\)$/);
   assert.ok(await page.getByText("2026-03-03 14:30:00", { exact: true }).isVisible());
   assert.ok(await page.getByText("In the bake time, one failed check rolls the release back.").isVisible());
   assert.match(await page.locator("footer").innerText(), /sqlite3 -box march\.db /);
@@ -176,4 +177,26 @@ test("an audit's timeline has a mark of its own for every deploy, and no false r
   assert.equal(await hasRedDots(page), false);
   await page.setContent(await picture(await report(folder, "history.db"), "Traffic, errors"));
   assert.equal(await hasRedDots(page), true, "the stored audit of 0.20.0 has them");
+});
+
+test("a promotion without data is not known, and its checks have no values", async (t) => {
+  const queue = { name: "queue", query: "sum(mail_queue_length)", thresholdRange: { max: 100 }, interval: "1m" };
+  const folder = folderOf(t, {
+    "mailer.yaml": application("mailer", { interval: "1m", metrics: [queue] }),
+    "cart.yaml": application("cart", { interval: "1m" }),
+    "short.csv": "time,value\n0,100\n60,100\n120,100\n",
+    "short.yaml": "canary: cart.yaml\nmetrics: {request-success-rate: {csv: short.csv}}\n",
+  });
+  for (const file of ["short.yaml", "mailer.yaml"]) {
+    const [, reason] = /not known: (.*)/.exec(await succeeds(folder, `simulate ${file} --db run.db`));
+    const page = await report(folder, "run.db");
+    const header = await page.locator("header").innerText();
+    assert.match(await page.locator("h1.doubtful").innerText(), /^Not known\. In this simulation, v2 was promoted after \d+m$/);
+    assert.ok(header.includes(reason), header);
+    assert.doesNotMatch(header, /checks .* passed/);
+  }
+  const cells = await tableAfter(await report(folder, "run.db"), "Metrics and their bounds")
+    .getByRole("cell")
+    .allInnerTexts();
+  assert.deepEqual(cells.slice(-2), ["–", "–"]);
 });
