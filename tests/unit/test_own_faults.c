@@ -24,6 +24,8 @@ static const struct own_fault_case {
 } cases[] = {
     {"errors", ERRORS, 1200, {{FROM, UNTIL, 0.08}}, true, {}},
     {"errors of a quiet service", ERRORS, 12, {{FROM, UNTIL, 0.05}}, true, {}},
+    {"five times the errors of a quiet service", ERRORS, 12,
+     {{0, MINUTES, 0.01}, {FROM, UNTIL, 0.05}}, true, {}},
     {"errors that a rate shows a minute late", ERRORS, 1200, {{FROM + 1, UNTIL + 1, 0.08}}, true, {}},
     {"a slow tail that hardly moves the mean", SLOW, 1200, {{FROM, UNTIL, 0.03}}, true, {}},
     {"a mean that doubles within its bucket", MEAN, 1200, {{FROM, UNTIL, 1}}, true, {}},
@@ -36,6 +38,7 @@ static const struct own_fault_case {
     {"an outage that began earlier", ERRORS, 1200, {{FROM - 3, UNTIL, 0.08}}, false, {}},
     {"an outage that outlasts the version", ERRORS, 1200, {{FROM, UNTIL + 60, 0.08}}, false, {}},
     {"an outage that ends before it", ERRORS, 1200, {{FROM, UNTIL - 10, 0.08}}, false, {}},
+    {"a short outage of a quiet service", ERRORS, 9, {{FROM + 100, FROM + 112, 0.2}}, false, {}},
     {"a late leak", ERRORS, 1200, {{FROM + 30, UNTIL, 0.08}}, false, {}},
     {"an outage at each end", ERRORS, 1200,
      {{FROM, FROM + 20, 0.4}, {UNTIL - 20, UNTIL, 0.4}}, false, {}},
@@ -103,7 +106,8 @@ START_TEST(only_a_fault_that_came_and_went_with_its_version_is_removed)
         requests += history_column(&rest, HISTORY_REQUESTS)[i];
     }
     if (c->is_own && c->kind != MEAN)
-        ck_assert_double_eq_tol(hits, USUAL * requests, 3);
+        ck_assert_double_eq_tol(hits, (c->faults[0].from == 0 ? c->faults[0].share : USUAL) * requests,
+                                3);
     history_release(&recorded);
     history_release(&rest);
 }

@@ -70,24 +70,36 @@ static double level_of(struct tally t)
     return t.all > 0 ? t.hits / t.all : 0;
 }
 
+static double margin_of(uint32_t column)
+{
+    return column == HISTORY_FAILED ? ERRORS_MARGIN : SLOW_MARGIN;
+}
+
 /* Check whether the share or the mean of `t` is clearly above `limit`. */
 static bool is_above(const struct history *h, uint32_t column, struct tally t, double limit)
 {
     if (is_mean(h, column))
         return t.all >= MEAN_REQUESTS && level_of(t) > limit;
-    return is_clearly_above(t.hits, t.all,
-                            limit + (column == HISTORY_FAILED ? ERRORS_MARGIN : SLOW_MARGIN));
+    return is_clearly_above(t.hits, t.all, limit + margin_of(column));
 }
 
-/* Check whether `slots` are clearly worse than `other`, whose few requests prove no share of 0. */
+/*
+ * Check whether `slots` are clearly worse than `other`. Their share must be twice as high, and they
+ * must have more of the hits of both than chance explains, which is three standard deviations.
+ */
 static bool is_worse(const struct history *h, uint32_t column, struct slots slots,
                      struct slots other)
 {
-    const struct tally t = tally_of(h, column, other);
+    const struct tally a = tally_of(h, column, slots), b = tally_of(h, column, other);
+    double expected;
 
-    return t.all > 0 &&
-           is_above(h, column, tally_of(h, column, slots),
-                    is_mean(h, column) ? SLOWER_MEAN * level_of(t) : 2 * (t.hits + 1) / t.all);
+    if (b.all <= 0)
+        return false;
+    if (is_mean(h, column))
+        return is_above(h, column, a, SLOWER_MEAN * level_of(b));
+    expected = (a.hits + b.hits) * a.all / (a.all + b.all);
+    return level_of(a) > 2 * level_of(b) + margin_of(column) &&
+           a.hits > expected + 3 * sqrt(expected * b.all / (a.all + b.all)) + 0.5;
 }
 
 /* ---- whose fault it is ---- */
@@ -131,6 +143,23 @@ static bool stands_out(const struct version *v, uint32_t column, struct slots sl
 }
 
 /*
+ * Check whether each fifth of the version's requests looks worse than the time around it, even if
+ * not clearly. In little traffic, one burst can make a whole part clearly worse.
+ */
+static bool is_spread(struct version *v, uint32_t column, struct tally whole)
+{
+    const struct tally before = tally_of(v->h, column, v->before);
+    const struct tally after = tally_of(v->h, column, v->after);
+    const double usual = (before.hits + after.hits + 1) / (before.all + after.all);
+
+    cut_into_parts(v, column, whole.all / 5);
+    for (uint32_t i = 0; !is_mean(v->h, column) && i < v->part_count; i++)
+        if (level_of(tally_of(v->h, column, v->parts[i])) <= 2 * usual + margin_of(column))
+            return false;
+    return true;
+}
+
+/*
  * Check whether `column` is clearly worse for all of the version's time, and alike before and after
  * it. This chooses the slots of `v` that are compared.
  */
@@ -149,7 +178,8 @@ static bool has_own_fault(struct version *v, uint32_t column)
         end_of(h, column, (struct slots){v->shown.end, v->around.end}, false, EDGE_MS, enough);
     if (!stands_out(v, column, end_of(h, column, v->served, false, PART_MS, enough)) ||
         !stands_out(v, column, end_of(h, column, v->served, true, PART_MS, enough)) ||
-        is_worse(h, column, v->before, v->after) || is_worse(h, column, v->after, v->before))
+        is_worse(h, column, v->before, v->after) || is_worse(h, column, v->after, v->before) ||
+        !is_spread(v, column, whole))
         return false;
     cut_into_parts(v, column, fmax(enough, whole.all / PARTS_MAX));
     for (uint32_t i = 0; i < v->part_count; i++)
