@@ -88,6 +88,16 @@ static cJSON *made_of_primary(const cJSON *primary)
     return json_parse(text, strlen(text), NULL);
 }
 
+bool workload_was_made_unpromoted(const struct workload_request *q)
+{
+    cJSON *primary = primary_of(q), *made_of = made_of_primary(primary);
+    const bool is_unpromoted = json_bool(made_of, "unpromoted", false);
+
+    json_free(made_of);
+    json_free(primary);
+    return is_unpromoted;
+}
+
 void note_configs_before(const struct workload_request *q, const cJSON *live, const cJSON *configs,
                          cJSON *annotations)
 {

@@ -18,6 +18,8 @@ bool workload_copies_differ(const struct workload_request *q, const cJSON *confi
  * are still the later version's, or its copies of configs differ from `configs`.
  */
 bool workload_is_half_undone(const struct workload_request *q, const cJSON *configs);
+/* Was the primary lost, and then created again from a template that was not promoted? */
+bool workload_was_made_unpromoted(const struct workload_request *q);
 
 /* Did the primary have these `configs` before its last promotion? NULL stands for any. */
 bool workload_had_configs(const struct workload_request *q, const cJSON *configs);
