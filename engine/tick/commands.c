@@ -131,10 +131,13 @@ static bool rests_paused(const struct tick *t)
            !has(t, F_INITIALISING | F_IN_PROGRESS);
 }
 
-/* An abort ends the pause, so that the fix can start. It does not end a freeze. */
-static bool command_ends_pause(const struct tick *t)
+/*
+ * An abort ends the pause, so that the fix can start. In a freeze it keeps the pause, or begins it
+ * if the abort has replaced a pause that no operator had obeyed.
+ */
+static bool stays_frozen(const struct tick *t)
 {
-    return is_paused(t) && !(t->r->command == COMMAND_ABORT && t->r->is_frozen);
+    return t->r->command == COMMAND_ABORT && t->r->is_frozen && has(t, F_WAITING | F_ANALYSING);
 }
 
 flow_t run_user_command(struct tick *t)
@@ -160,8 +163,8 @@ flow_t run_user_command(struct tick *t)
             refuse_command(t, REFUSED_TARGET_PAUSED);
         if (r->command == COMMAND_NONE)
             return after_command(t);
-        if (command_ends_pause(t))
-            memory(t)->paused = false; /* the command's next save stores this */
+        if (is_paused(t) || stays_frozen(t))
+            memory(t)->paused = stays_frozen(t); /* the command's next save stores this */
         if (r->command == COMMAND_ABORT && has(t, F_WAITING | F_ANALYSING))
             CALL(abort_release(t));
     }

@@ -493,6 +493,26 @@ START_TEST(a_freeze_outlasts_an_abort)
 }
 END_TEST
 
+START_TEST(a_freeze_holds_if_an_abort_replaces_its_unanswered_pause)
+{
+    install_members("");
+    opworld_set_image(&w, "web", "app:2");
+    opworld_run_for(&w, 25000);
+    ck_assert_int_eq(weight_of("web"), 20);
+    /* An operator that was down finds only the mark of the pause, beside the abort. */
+    opworld_patch(&w, CANARIES "web",
+                  "{\"metadata\":{\"annotations\":{\"" PAUSED_WITH_ALL "\":\"true\"}}}");
+    start_recording((struct flight_options){0});
+    abort_and_deploy_a_fix();
+    ck_assert(is_in("web", "Failed"));
+    command_all_and_run("resume");
+    ck_assert(is_in("web", "Succeeded"));
+    stop_recording();
+    expect_all_the_same();
+    recorded_teardown();
+}
+END_TEST
+
 START_TEST(resume_all_waits_for_an_abort_in_a_freeze)
 {
     freeze_a_release();
@@ -531,6 +551,7 @@ static const struct test tests[] = {
     TEST(pause_all_holds_everything_and_resume_all_keeps_an_earlier_pause),
     TEST_TIMES(pause_all_does_not_replace_an_abort, 2),
     TEST(a_freeze_outlasts_an_abort),
+    TEST(a_freeze_holds_if_an_abort_replaces_its_unanswered_pause),
     TEST(resume_all_waits_for_an_abort_in_a_freeze),
     TEST(an_abort_ends_a_pause_that_came_after_a_freeze),
     GROUP("crashes", .timeout_s = 600),
