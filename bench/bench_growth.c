@@ -150,8 +150,21 @@ static void write_folders(int size)
         exit(4);
 }
 
+/* 10 and 100 applications in one namespace, whose monitors select the Services of all of them. */
+static void write_neighbours(int size)
+{
+    char command[400];
+
+    snprintf(command, sizeof command,
+             "for i in $(seq %d); do sed -E \"s/web|admin|old/&$i/g\" bench/application.yaml || "
+             "exit; echo ---; done >%s/neighbours%d.yaml",
+             10 * size, folder, size);
+    if (system(command) != 0)
+        exit(4);
+}
+
 /* `arguments` with `@` for the folder, and `#` for the size. */
-static void grow(const char *name, const char *arguments)
+static void grow_at_most(const char *name, const char *arguments, double exponent)
 {
     double start = count(program, "--version", true), cost[2];
 
@@ -171,9 +184,14 @@ static void grow(const char *name, const char *arguments)
         cost[i] = count(program, line, true) - start;
     }
     if (start > 0 && cost[0] > 0)
-        figure_at_most(name, log10(cost[1] / cost[0]), "exponent", NO_LIMIT, 1.15);
+        figure_at_most(name, log10(cost[1] / cost[0]), "exponent", NO_LIMIT, exponent);
     else
         fprintf(stderr, "%s: not counted: valgrind is not here\n", name);
+}
+
+static void grow(const char *name, const char *arguments)
+{
+    grow_at_most(name, arguments, 1.15);
 }
 
 int main(void)
@@ -197,6 +215,7 @@ int main(void)
         write_findings("after", size);
         write_rollouts(size);
         write_folders(size);
+        write_neighbours(size);
     }
     grow("growth-timeline", "simulate @/gate#.yaml");
     grow("growth-database", "simulate @/releases#.yaml --db @/run#.db");
@@ -204,6 +223,8 @@ int main(void)
     grow("growth-check", "check @/canaries#.yaml");
     grow("growth-check-folders", "check @/folders#");
     grow("growth-check-blue-green", "check @/blue-greens#.yaml");
+    /* Each Canary is compared with each monitor, so a small part grows with the square. */
+    grow_at_most("growth-check-monitors", "check @/neighbours#.yaml", 1.3);
     grow("growth-diff-findings", "diff @/before#.yaml @/after#.yaml");
     grow("growth-explain", "explain @/canaries#.yaml");
     grow("growth-render", "render @/canaries#.yaml");
