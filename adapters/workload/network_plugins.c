@@ -229,6 +229,14 @@ bool is_plugin_policy(const struct resource *kind)
     return false;
 }
 
+void plugin_policies_read_kinds(bool (*read)(void *self, const struct resource *kind), void *self)
+{
+    for (const struct plugin_kind *kind = kinds; kind < kinds + KIND_COUNT; kind++) {
+        if (!read(self, &kind->resource) && kind->otherwise.plural != nullptr)
+            (void)read(self, &kind->otherwise);
+    }
+}
+
 /* A policy that names the primary shows that its author knows of it, so nothing stops then. */
 static void report(const struct search *s, const struct selection *missed, struct losses *found)
 {

@@ -19,6 +19,8 @@ typedef cJSON *plugin_lister(void *self, const struct resource *kind, const char
 /* Add a loss for each selector of those policies that treats the target and its primary apart. */
 void plugin_policies_find_losses(const struct policy_request *q, plugin_lister *list, void *self,
                                  struct losses *found);
+/* Call `read` for each kind that this search lists. It returns false if the kind does not exist. */
+void plugin_policies_read_kinds(bool (*read)(void *self, const struct resource *kind), void *self);
 bool is_plugin_policy(const struct resource *kind);
 
 #endif

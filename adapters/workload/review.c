@@ -1,6 +1,7 @@
 #include "adapters/workload/review.h"
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/workload/scaler_faults.h"
 
 /* Read an object, or return NULL. The caller frees it. */
@@ -65,4 +66,26 @@ void workload_review(const struct workload_review *review, struct losses *found)
     review_scaler(review, found);
     if (review->target != nullptr && review->key != nullptr)
         review_plugin_policies(review, found);
+}
+
+struct kind_question {
+    const char *api_version, *kind;
+    bool is_read;
+};
+
+static bool compare_kind(void *question, const struct resource *kind)
+{
+    struct kind_question *q = question;
+
+    q->is_read |= is_same_text(q->kind, kind->kind) &&
+                  resource_in_group(q->api_version, kind->group);
+    return false;
+}
+
+bool workload_reviews_policy(const char *api_version, const char *kind)
+{
+    struct kind_question q = {api_version, kind, false};
+
+    plugin_policies_read_kinds(compare_kind, &q);
+    return q.is_read;
 }

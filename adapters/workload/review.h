@@ -18,5 +18,7 @@ struct workload_review {
 
 /* Add what the operator would stop a new Canary for, or alert of. Copies are left to policies.h. */
 void workload_review(const struct workload_review *review, struct losses *found);
+/* Does workload_review() report the selectors of this kind? */
+bool workload_reviews_policy(const char *api_version, const char *kind);
 
 #endif

@@ -249,6 +249,43 @@ test_check_reads_the_destination_rules_of_a_cluster() {
     says CM720
 }
 
+test_check_and_init_read_the_network_plugins_of_a_cluster() {
+    local kind group version scope name plural
+    application && canary istio
+    echo '{apiVersion: v1, kind: Namespace, metadata: {name: test, labels: {team: shop}}}' >first.yml
+    while read -r group version scope kind plural; do
+        echo "--- {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: $plural.$group},
+          spec: {group: $group, scope: $scope, names: {kind: $kind, plural: $plural},
+            versions: [{name: $version, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}"
+    done >>first.yml <<END
+crd.projectcalico.org    v1       Namespaced NetworkPolicy                  networkpolicies
+projectcalico.org        v3       Namespaced NetworkPolicy                  networkpolicies
+projectcalico.org        v3       Cluster    GlobalNetworkPolicy            globalnetworkpolicies
+cilium.io                v2       Cluster    CiliumClusterwideNetworkPolicy ciliumclusterwidenetworkpolicies
+policy.networking.k8s.io v1alpha1 Cluster    AdminNetworkPolicy             adminnetworkpolicies
+END
+    serve first.yml app.yaml
+    create networking.k8s.io/v1 namespaces/test/networkpolicies 'kind: "NetworkPolicy", metadata: {name: "callers"}, spec: {podSelector: {matchLabels: {app: "web"}}}'
+    for group in crd.projectcalico.org/v1 projectcalico.org/v3; do # Calico's API server shows the stored policy again
+        create $group namespaces/test/networkpolicies 'kind: "NetworkPolicy", metadata: {name: "callers"}, spec: {selector: "app == \"web\""}'
+    done
+    create projectcalico.org/v3 globalnetworkpolicies 'kind: "GlobalNetworkPolicy", metadata: {name: "global"}, spec: {selector: "app == \"web\""}'
+    create cilium.io/v2 ciliumclusterwidenetworkpolicies 'kind: "CiliumClusterwideNetworkPolicy", metadata: {name: "wide"}, spec: {endpointSelector: {matchLabels: {app: "web"}}}'
+    for name in shop stranger; do
+        create policy.networking.k8s.io/v1alpha1 adminnetworkpolicies "kind: \"AdminNetworkPolicy\", metadata: {name: \"$name\"},
+          spec: {subject: {pods: {namespaceSelector: {matchLabels: {team: \"$name\"}}, podSelector: {matchLabels: {app: \"web\"}}}}}"
+    done
+    names_each_once() {
+        for name in "Calico's NetworkPolicy callers.test" 'GlobalNetworkPolicy global' 'CiliumClusterwideNetworkPolicy wide' 'AdminNetworkPolicy shop'; do
+            [ "$(cat "$out" "$err" | grep -c "$name selects app=web but not web-primary, so it misses")" = 1 ] || fail "not once: $name in $(cat "$out" "$err")"
+        done
+        does_not_say stranger
+    }
+    exits 0 "$coalmine" check --kubeconfig kubeconfig -n test canary.yaml && names_each_once
+    exits 0 "$coalmine" check --kubeconfig kubeconfig canary.yaml && names_each_once
+    exits 1 "$coalmine" init --kubeconfig kubeconfig --provider istio test/web && names_each_once
+}
+
 # ---- provider nginx ----
 
 ingress() { # CLASS [ANNOTATIONS]

@@ -53,6 +53,7 @@ static const struct meeting {
     {INSTALLS, CILIUM("p", "endpointSelector: {}, ingress: [{fromEndpoints: [" APP ", " LABELS("app: podinfo-primary") "]}]")},
     {INSTALLS, CILIUM("p", "endpointSelector: " LABELS("app: podinfo, '" CILIUM_NS "': other"))},
     {INSTALLS, CILIUM("p", "endpointSelector: " LABELS("app: podinfo, io.cilium.k8s.namespace.labels.env: dev"))},
+    {INSTALLS, CILIUM("p", "endpointSelector: {matchLabels: {app: podinfo}, matchExpressions: [{key: '" CILIUM_NS "', operator: NotIn, values: [test]}]}")},
     {INSTALLS, CILIUM("p", "endpointSelector: " LABELS("app: podinfo, team: other"))},
     {INSTALLS, CILIUM("p", "endpointSelector: " LABELS("team: shop"))},
     {INSTALLS, CILIUM("p, annotations: {coalmine.dev/canary-only: 'true'}", "endpointSelector: " APP)},

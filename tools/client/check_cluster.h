@@ -19,6 +19,8 @@ extern const struct resource kinds_that_select_pods[];
 struct cluster_reader;
 /* Read the common policies that attach to routes or Services, if the user may see them. */
 void read_attached_policies(struct cluster_reader *reader, const char *ns);
+/* Read Calico's and the cluster-wide network policies, if the user may see them. */
+void read_plugin_policies(struct cluster_reader *reader, const char *ns);
 /* Read the IngressClasses, if the user may see them. */
 void read_ingress_classes(struct cluster_reader *reader);
 /* Monitors may select the Services of `ns` from any namespace. Reads those that the user may see.

@@ -4,6 +4,7 @@
 #include "adapters/base/resource.h"
 #include "adapters/base/words.h"
 #include "adapters/workload/policy_selectors.h"
+#include "adapters/workload/review.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 
@@ -104,6 +105,7 @@ void cross_read_foreign(struct cross *x, const char *kind, const struct node *ro
     like.role = ROLE_FOREIGN;
     like.policy_ns = like.ns;
     like.plain = true;
+    like.is_searched = workload_reviews_policy(version, kind);
     like.needs_pods = is_one_of(kind, need_pods);
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
         if (strcmp(kind, known[i].kind) != 0 || !resource_in_group(version, known[i].group))
