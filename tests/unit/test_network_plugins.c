@@ -162,6 +162,7 @@ START_TEST(a_missing_permission_stops_nothing)
           "subjects: [{kind: User, name: operator}]}");
     run_until("Initialized");
     ck_assert(opworld_events_hold(&w, "may not list and watch globalnetworkpolicies.crd"));
+    ck_assert(opworld_events_hold(&w, "grant that permission in a ClusterRole"));
 }
 END_TEST
 

@@ -71,8 +71,10 @@ struct feed *loss_search_feed(struct loss_search *s, const struct resource *kind
     if (feed_is_forbidden(f))
         losses_add(&s->found, LOSS_UNKNOWN, "PermissionMissing",
                    "the operator may not list and watch %s%s%s, so it cannot tell whether they "
-                   "apply to the primary: grant that permission, as the chart does",
-                   kind->plural, dot, kind->group);
+                   "apply to the primary: grant that permission%s",
+                   kind->plural, dot, kind->group,
+                   /* For an operator of one namespace, the chart makes only a Role. */
+                   kind->cluster_scoped ? " in a ClusterRole" : ", as the chart does");
     else if (!f->absent && s->is_new)
         add_unread(s, f);
     s->is_incomplete |= !f->absent;
