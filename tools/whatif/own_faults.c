@@ -29,7 +29,7 @@ struct tally {
 /* The time of a version, and the slots in which it is compared. */
 struct version {
     const struct history *h;
-    struct slots served; /* its pods had series */
+    struct slots served; /* its pods had series for all of each slot */
     struct slots shown;  /* the rates may show its requests */
     struct slots around; /* includes the others */
     struct slots before, after, parts[PARTS_MAX];
@@ -279,21 +279,22 @@ size_t own_faults_remove(const struct history *recorded, const struct deploy_tim
     const struct history *h = recorded;
     const struct columns errors = {HISTORY_FAILED, HISTORY_FAILED + 1};
     const struct columns latency = {HISTORY_SLOWER, history_column_count(h)};
-    const int64_t blur = slots_of(h, BLUR_MS), around = slots_of(h, AROUND_MS);
+    const int64_t around = slots_of(h, AROUND_MS);
     size_t count = 0;
 
     for (size_t i = 0; i < deploys->count; i++) {
-        const int64_t first = (deploys->items[i].from_ms - h->start_ms) / h->step_ms;
-        const int64_t end = (deploys->items[i].until_ms - h->start_ms) / h->step_ms;
+        const ms_t from_ms = deploys->items[i].from_ms - h->start_ms;
+        const ms_t until_ms = deploys->items[i].until_ms - h->start_ms;
         struct version v = {.h = h};
         bool fails, is_slow;
 
-        if (first <= 0 || end <= first || end + blur >= h->count)
+        if (from_ms < h->step_ms || until_ms <= from_ms ||
+            until_ms + BLUR_MS > (h->count - 1) * h->step_ms)
             continue;
-        v.served = (struct slots){(uint32_t)first, (uint32_t)end};
-        v.shown = (struct slots){(uint32_t)first, (uint32_t)(end + blur)};
-        v.around = (struct slots){(uint32_t)most(0, first - around),
-                                  (uint32_t)least(h->count, end + blur + around)};
+        v.served = (struct slots){slots_of(h, from_ms), (uint32_t)(until_ms / h->step_ms)};
+        v.shown = (struct slots){(uint32_t)(from_ms / h->step_ms), slots_of(h, until_ms + BLUR_MS)};
+        v.around = (struct slots){(uint32_t)most(0, v.shown.first - around),
+                                  (uint32_t)least(h->count, v.shown.end + around)};
         fails = remove_fault(&v, errors, rest);
         is_slow = remove_fault(&v, latency, rest);
         count += fails || is_slow;

@@ -16,6 +16,7 @@ struct measured_week {
     double total_ms[WEEK_SLOTS], timed[WEEK_SLOTS]; /* the sum and the count of the duration */
     struct tail_bucket *buckets;                    /* ascending; +Inf is buckets[bound_count] */
     size_t bound_count;                             /* 0 = there is no histogram */
+    size_t bad_versions; /* whose own faults week_faults_remove() has replaced */
 };
 
 /* The latency of some slots. */

@@ -157,6 +157,11 @@ bool week_table_write(const struct measured_week *w, const struct traffic *traff
     measure_latencies(w, t);
     choose_bounds(w, t);
     strbuf_addf(out, "  week:\n    # A row lasts until the next one. %s\n", about_latency(t));
+    if (w->bad_versions > 0)
+        strbuf_addf(out,
+                    "    # The usual errors and latency stand in place of the faults that came and "
+                    "went with %zu version%s.\n",
+                    w->bad_versions, w->bad_versions > 1 ? "s" : "");
     write_columns(w, t, out);
     strbuf_adds(out, "    rows:\n");
     for (size_t i = 0; i < t->rows.count; i++)
