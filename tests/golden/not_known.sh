@@ -151,6 +151,28 @@ test_the_export_of_an_earlier_version_does_not_doubt_the_next() {
     exits 0 "$coalmine" test s.yaml
 }
 
+test_only_the_checks_that_read_an_export_can_outlast_it() {
+    local next
+    rows 0,100 60,100 {120..240..60},80 300,100 # the real rollback has cured the service
+    for next in 100 good '{model: success-rate}'; do
+        scenario "$rate" "metrics: {request-success-rate: {versions: {v2: {csv: e.csv}, v3: $next}}}" 'model: {requests: 100}' \
+            'timeline: [{at: 0s, deploy: v2}, {at: 10m, deploy: v3}]' 'expect: {phase: Succeeded}'
+        exits 0 "$coalmine" test s.yaml
+        exits 0 "$coalmine" simulate s.yaml --set analysis.threshold=2,3
+        does_not_say 'not known'
+    done
+    rows 0,100 60,100 120,100
+    scenario "$rate" 'metrics: {request-success-rate: {during: [{from: 0s, to: 3m, is: {csv: e.csv}}], otherwise: 100}}' 'expect: {phase: Succeeded}'
+    exits 0 "$coalmine" test s.yaml
+    equals "$(json '[.rows[] | select(.kind == "check") | .value]' s.yaml)" '[100,100,100,100,100]'
+    sed -i 's/to: 3m/to: 5m/' s.yaml
+    exits 1 "$coalmine" test s.yaml
+    equals "$(json '[.rows[] | select(.kind == "check") | .value]' s.yaml)" '[100,null,null,100,100]'
+    scenario "$rate" 'metrics: {request-success-rate: {versions: {v2: {csv: e.csv}, default: 100}}}' 'expect: {phase: Succeeded}'
+    exits 1 "$coalmine" test s.yaml
+    says 'e.csv ends before the verdict'
+}
+
 # ---- files that cannot be read ----
 
 deployment() { # NAME REPLICAS

@@ -2,15 +2,32 @@
 
 #include <string.h>
 
+#include "sim/metric_origin.h"
+
 static const struct metric_spec *metric_of(const struct row *check)
 {
     return &check->spec->analysis.metrics[check->u.check.index];
 }
 
-static bool checks_metric(const struct row *row, const struct metric_export *e)
+/* Return the revision that was under test at a row of the record. */
+static revision_t revision_at(const struct record *record, const struct row *row)
 {
-    return row->kind == ROW_CHECK && row->canary == e->canary &&
-           strcmp(metric_of(row)->name, e->metric) == 0;
+    for (size_t i = (size_t)(row - record->rows); i-- > 0;)
+        if (record->rows[i].kind == ROW_ROLLOUT && record->rows[i].canary == row->canary)
+            return record->rows[i].u.rollout.to;
+    return 0;
+}
+
+/* Check whether `row` is a check of the export, and not of another version's or time's source. */
+static bool reads_export(const struct record *record, const struct row *row,
+                         const struct metric_export *e)
+{
+    if (row->kind != ROW_CHECK || row->canary != e->canary ||
+        strcmp(metric_of(row)->name, e->metric) != 0)
+        return false;
+    return e->whole == &e->source.source ||
+           metric_may_read(e->whole, &e->source.source, row->at_ms - record->info.epoch_ms,
+                           revision_at(record, row));
 }
 
 /*
@@ -38,18 +55,13 @@ static bool is_after_end(const struct metric_export *e, const struct record *rec
 bool export_ends_before(const struct metric_export *e, const struct record *record,
                         const struct row *row)
 {
-    const double last = e->source.points[e->source.count - 1].value;
-
-    if (!checks_metric(row, e) || !is_after_end(e, record, row))
-        return false;
-    /* Another value comes from another source, such as that of a later version. */
-    return e->of_primary || !row->u.check.has_value || row->u.check.value == last;
+    return reads_export(record, row, e) && is_after_end(e, record, row);
 }
 
 bool export_ends_too_soon(const struct metric_export *e, const struct record *record)
 {
     for (size_t i = record->count; i-- > 0;)
-        if (checks_metric(&record->rows[i], e) && !metric_of(&record->rows[i])->observe_only)
+        if (reads_export(record, &record->rows[i], e) && !metric_of(&record->rows[i])->observe_only)
             return is_after_end(e, record, &record->rows[i]);
     return false;
 }
@@ -59,8 +71,8 @@ bool export_lacks_row(const struct metric_export *e, const struct record *record
     for (size_t i = 0; i < record->count; i++) {
         const struct row *row = &record->rows[i];
 
-        if (checks_metric(row, e) && !metric_of(row)->observe_only && !row->u.check.has_value &&
-            !export_has_row(e, row->at_ms - record->info.epoch_ms))
+        if (reads_export(record, row, e) && !metric_of(row)->observe_only &&
+            !row->u.check.has_value && !export_has_row(e, row->at_ms - record->info.epoch_ms))
             return true;
     }
     return false;

@@ -10,7 +10,7 @@ static inline bool export_last_row_lasts(const struct metric_export *e)
     return e->source.lookback_ms > LOOKBACK_MS;
 }
 
-/* Check whether `row` is a check that read the export when a row after its last one was due. */
+/* Check whether this row of the record read the export when a row after its last one was due. */
 bool export_ends_before(const struct metric_export *e, const struct record *record,
                         const struct row *row);
 /* Check whether such a row was due at the last deciding check of the export's metric. */
