@@ -235,7 +235,9 @@ END
     audit "${fetch[@]}"
     says 'its steps and AnalysisTemplates are not simulated'
     says 'An update that Argo Rollouts aborted counts as a revert.'
-    does_not_say 'coalmine convert'
+    does_not_say 'these files are for Argo Rollouts'
+    says 'For an Argo Rollout: coalmine convert FILES'
+    "$coalmine" convert app.yaml around.yaml | grep -x 'kind: Canary'
 
     deployment pods-of-web
     sed -i 's/replicas: 4/replicas: 0/' app.yaml
@@ -247,6 +249,15 @@ END
     rm app.yaml
     exits 0 "$coalmine" audit ./*.yaml --runs 100 "${fetch[@]}" --deployments -o json
     equals "$(jq -c '[.canaries[].firstCanary]' "$out")" '[null]'
+}
+
+test_a_rollout_without_a_readable_spec_spoils_no_other_audit() {
+    deployment web
+    # shellcheck disable=SC2016 # for envsubst
+    echo '{apiVersion: argoproj.io/v1alpha1, kind: Rollout, metadata: {name: other, namespace: shop}, spec: "${SPEC}"}' >rollout.yaml
+    audit "${fetch[@]}"
+    has '.replayed == 8'
+    does_not_say 'For an Argo Rollout'
 }
 
 test_a_crash_loop_is_listed_without_a_verdict() {

@@ -461,8 +461,9 @@ static const char *const replace_rollouts[] = {
     "CREATE TABLE rollouts AS SELECT r.*, d.id AS workload, json_patch(json_patch(ifnull("
     "json_extract(d.json, '$.spec'), '{}'), '{\"replicas\": 1}'), ifnull(json_extract(r.json, "
     "'$.spec'), '{}')) AS spec FROM objects AS r LEFT JOIN objects AS d ON (d.kind, d.ns, d.name) "
-    "= ('Deployment', r.ns, json_extract(r.json, '$.spec.workloadRef.name')) WHERE r.kind = "
-    "'Rollout' AND json_extract(r.json, '$.apiVersion') GLOB 'argoproj.io/*' AND NOT EXISTS "
+    "= ('Deployment', r.ns, json_extract(r.json, '$.spec.workloadRef.name')) AND json_type("
+    "d.json, '$.spec') = 'object' WHERE r.kind = 'Rollout' AND json_type(r.json, '$.spec') = "
+    "'object' AND json_extract(r.json, '$.apiVersion') GLOB 'argoproj.io/*' AND NOT EXISTS "
     "(SELECT 1 FROM targets AS t WHERE t.ns = r.ns AND t.name IN (r.name, d.name))",
     "DELETE FROM objects WHERE id IN (SELECT workload FROM rollouts)",
     "INSERT INTO objects SELECT NULL, 'Deployment', ns, name, file, place, json_set(json, "

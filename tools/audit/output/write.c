@@ -393,6 +393,8 @@ static void write_next_step(FILE *out, const struct audit *a)
                    a->of_cluster ? '\n' : ' ', /* --context makes the command long */
                    a->of_cluster ? "--cluster NAMESPACE/NAME" : "FILES --name NAME",
                    names_server ? " --prometheus URL" : "");
+    if (a->gains.rollouts > 0) /* init refuses them */
+        fputs("For an Argo Rollout: coalmine convert FILES\n", out);
 }
 
 /*
