@@ -43,10 +43,28 @@ static bool operator_notices_push(const struct command_context *c, const struct 
     return is_pending;
 }
 
+/*
+ * Could a ConfigMap or Secret of the target have changed since the operator's last look? For a
+ * named Canary, and if the user may not read them, that is left to the operator.
+ */
+static bool configs_may_differ(const struct command_context *c, const struct outlook *o,
+                               struct command_plan *plan)
+{
+    struct target_version target = {};
+
+    if (o->status.configs == 0)
+        return false;
+    if (!c->is_named)
+        target = target_version_read_with_configs(c->kube, o->object);
+    plan->is_guess = !target.knows_configs && phase_is_at_rest(o->status.phase);
+    return !target.knows_configs || target.configs != o->status.configs;
+}
+
 /* Could the target have a version whose release has not begun? */
 static bool push_may_wait(const struct command_context *c, const struct outlook *o,
-                          enum action action, const char *target)
+                          enum action action, struct command_plan *plan)
 {
+    const char *target = plan->target.revision;
     const cJSON *status = json_get(o->object, "status");
     const bool is_applied = strcmp(target, json_text(status, "lastAppliedSpec")) == 0;
     const bool is_promoted = strcmp(target, json_text(status, "lastPromotedSpec")) == 0;
@@ -54,14 +72,15 @@ static bool push_may_wait(const struct command_context *c, const struct outlook 
     if (o->canary.spec.suspend)
         return false;
     if (o->status.phase == PHASE_PROMOTING || o->status.phase == PHASE_FINALISING)
-        return is_applied ? o->status.configs != 0 : !is_promoted || action == ACTION_PROMOTE;
+        return is_applied ? configs_may_differ(c, o, plan)
+                          : !is_promoted || action == ACTION_PROMOTE;
     if (!phase_is_at_rest(o->status.phase))
         return false;
     if (*target != '\0' && !is_applied && !is_promoted &&
         !revision_is_held_restart(target, o->object))
         return true;
     if (*in_sync_reason(o->object) == '\0')
-        return *target == '\0' || o->status.configs != 0;
+        return *target == '\0' || configs_may_differ(c, o, plan);
     return operator_notices_push(c, o);
 }
 
@@ -124,7 +143,7 @@ static enum command_outlook check_action(const struct command_context *c, const 
         return COMMAND_REFUSED;
     if (action_fits(o, action, 0) && !(action == ACTION_RETRY && failure_is_replaced(c->kube, o)))
         return COMMAND_FITS;
-    if (means_target && push_may_wait(c, o, action, plan->target.revision))
+    if (means_target && push_may_wait(c, o, action, plan))
         return COMMAND_MAY_FIT;
     plan->why = why_not(c, o, action);
     return action == ACTION_ABORT && phase_moves(o->status.phase) ? COMMAND_REFUSED
@@ -169,6 +188,7 @@ void command_check(const struct command_context *c, const cJSON *canary, struct 
 
     plan->outlook = COMMAND_FITS;
     plan->why = NULL;
+    plan->is_guess = false;
     if (!canary || !action_find(c->order.command, &action))
         return;
     if (command_is_freeze(c)) {

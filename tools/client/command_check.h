@@ -30,6 +30,7 @@ struct command_plan {
     enum command_outlook outlook;
     const char *why;    /* the command is not sent */
     const char *effect; /* of a promote, such as "skips 3 checks: 30% → 100%" */
+    bool is_guess;      /* nothing shows that there is anything to do, so a refusal is no fault */
     /* The first check reads these, so that the command cannot hit a later deploy. */
     bool is_read;
     char release[RELEASE_NAME_SIZE];

@@ -290,6 +290,11 @@ static void await_item(struct command_job *job, struct command_item *item)
         a->is_done = true;
         a->said = "its group has rolled it back";
     }
+    if ((job->count > 1 || !job->context.is_named) && item->plan.is_guess && a->refused) {
+        item->is_sent = false;
+        item->plan.outlook = COMMAND_POINTLESS;
+        item->plan.why = a->said;
+    }
     if (*target->revision && (!release || release_fits(target->revision, release)))
         a->images = target->images;
     else if (!is_command(job, "promote"))

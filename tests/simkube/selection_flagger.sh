@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# The control commands for several Canaries, with an operator in the profile flagger-1.44, whose status has only Flagger's fields.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/playground.sh
+. "$root/tests/support/playground.sh"
+profile=flagger-1.44 playground_start config idle web
+
+lists() { jq -c "[$1] | map(map(ltrimstr(\"default/\")))" "$out"; } # JQ: these lists of the report, without the namespace
+
+test_1_a_canary_at_rest_does_not_fail_the_command() {
+    deploy web shop:2
+    merge api/v1/namespaces/default/configmaps/config '{"data": {"mode": "b"}}'
+    exits 0 "$coalmine" abort --all -n default --wait -o json
+    equals "$(lists '.sent, .unchanged, .refused')" '[["config","web"],["idle"],[]]'
+    curl -sf "$api/api/v1/namespaces/default/events?fieldSelector=involvedObject.name=idle" >events
+    equals "$(jq '[.items[] | select(.reason == "Command")] | length' events)" 0
+    exits 1 "$coalmine" promote --all -n default --yes -o json
+    does_not_say 'skips every check'
+}
+
+test_2_a_named_canary_at_rest_does_not_either() {
+    deploy web shop:3
+    exits 0 "$coalmine" abort idle web --wait -o json
+    equals "$(lists '.sent, .unchanged, .refused')" '[["web"],["idle"],[]]'
+    exits 1 "$coalmine" abort idle
+}
+
+run_cases
