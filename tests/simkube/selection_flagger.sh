@@ -26,4 +26,17 @@ test_2_a_named_canary_at_rest_does_not_either() {
     exits 1 "$coalmine" abort idle
 }
 
+test_3_a_pause_can_be_ended_although_the_status_does_not_show_it() {
+    exits 0 "$coalmine" pause idle --wait
+    exits 0 "$coalmine" resume idle --wait
+    exits 1 "$coalmine" resume idle
+    says 'is not paused'
+    exits 0 "$coalmine" pause --all --wait
+    exits 0 "$coalmine" resume --all --wait -o json
+    equals "$(lists .sent)" '[["config","idle","web"]]'
+    exits 1 "$coalmine" resume web
+    says 'is not paused'
+    exits 1 "$coalmine" resume --all
+}
+
 run_cases

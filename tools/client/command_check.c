@@ -145,6 +145,10 @@ static enum command_outlook check_action(const struct command_context *c, const 
         return COMMAND_FITS;
     if (means_target && push_may_wait(c, o, action, plan))
         return COMMAND_MAY_FIT;
+    if (action == ACTION_RESUME && !o->canary.spec.suspend && canary_hides_pause(o->object)) {
+        plan->is_guess = true;
+        return COMMAND_MAY_FIT;
+    }
     plan->why = why_not(c, o, action);
     return action == ACTION_ABORT && phase_moves(o->status.phase) ? COMMAND_REFUSED
                                                                   : COMMAND_POINTLESS;

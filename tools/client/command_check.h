@@ -17,7 +17,7 @@ struct command_context {
 
 enum command_outlook : uint8_t {
     COMMAND_FITS,
-    COMMAND_MAY_FIT,   /* only if the operator finds a deploy that the sender cannot see */
+    COMMAND_MAY_FIT,   /* only if the operator finds a deploy or pause that the sender cannot see */
     COMMAND_POINTLESS, /* there is nothing to do */
     COMMAND_SPARED,    /* it gets the command only by name */
     COMMAND_REFUSED,

@@ -8,6 +8,14 @@
 #include "adapters/operator/pause_all.h"
 #include "tools/status/checks.h"
 
+bool canary_hides_pause(const cJSON *canary)
+{
+    const cJSON *status = json_get(canary, "status");
+
+    return *json_text(status, "lastAppliedSpec") && !condition_find(status, "InSync") &&
+           !state_annotation_text(canary);
+}
+
 bool canary_will_be_paused(const cJSON *canary)
 {
     const bool keeps_pause = *canary_command(canary) == '\0' || canary_awaits(canary, "approve") ||
@@ -20,8 +28,10 @@ enum command_outlook guard_freeze(const cJSON *canary, enum action action,
                                   struct command_plan *plan)
 {
     const bool pauses = action == ACTION_PAUSE;
+    /* The mark does not prove a pause, because a restart of such an operator ends it. */
+    const bool may_be_frozen = !pauses && has_freeze_mark(canary) && canary_hides_pause(canary);
 
-    if (canary_will_be_paused(canary) == pauses ||
+    if ((canary_will_be_paused(canary) == pauses && !may_be_frozen) ||
         json_at(canary, "metadata", "deletionTimestamp", nullptr))
         return COMMAND_POINTLESS;
     if (!pauses && !has_freeze_mark(canary)) {

@@ -8,6 +8,8 @@
 #include "tools/client/command_check.h"
 #include "tools/status/actions.h"
 
+/* Check whether the Canary's operator keeps a pause only in memory, as in flagger-1.44. */
+bool canary_hides_pause(const cJSON *canary);
 /* Check whether the Canary is paused once its unanswered command, if any, is carried out. */
 bool canary_will_be_paused(const cJSON *canary);
 /* Decide whether a pause or resume goes to the Canary, and set plan->why if not. */
