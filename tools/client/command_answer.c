@@ -22,6 +22,7 @@
 
 #define LOOK_MS 100
 #define LOOK_MAX_MS 1000
+#define EVENT_LAG_MS 3000
 
 bool command_patience(const struct args *args, int64_t *ret_ms)
 {
@@ -221,15 +222,35 @@ static bool is_pending(const cJSON *canary, const struct command_order *order)
                                : report_of(canary, order).result == RESULT_ACCEPTED;
 }
 
+/*
+ * Fill in `a` from the Events, and wait a moment for them, but not beyond `end_ms`. The operator
+ * posts them in the background, so they may come after the annotation has gone.
+ */
+static void await_events(const struct command_sent *sent, int64_t end_ms, struct command_answer *a)
+{
+    const struct clock *clock = kube_client_clock(sent->kube);
+    const int64_t late_ms = clock->mono_ms(clock->self) + EVENT_LAG_MS;
+
+    read_events(sent, a);
+    for (int64_t pause_ms = LOOK_MS; a->answered && !a->lacks_events && !*a->said; pause_ms *= 2) {
+        if (clock->mono_ms(clock->self) + pause_ms > (end_ms < late_ms ? end_ms : late_ms))
+            return;
+        clock->sleep_ms(clock->self, pause_ms);
+        read_events(sent, a);
+    }
+}
+
 /* Fill in `a` from the condition Command, or else from the Events. */
-static void read_answer(const struct command_sent *sent, const cJSON *canary,
+static void read_answer(const struct command_sent *sent, const cJSON *canary, int64_t end_ms,
                         struct command_answer *a)
 {
     const struct command_report report = report_of(canary, sent->order);
 
     a->answered = !has_command(canary) || report.result > RESULT_ACCEPTED;
     if (report.result == RESULT_UNKNOWN) {
-        read_events(sent, a);
+        a->skips_events = sent->skips_events;
+        if (!sent->skips_events)
+            await_events(sent, end_ms, a);
         a->is_done = a->answered && a->taken && *a->said && !a->refused &&
                      !event_text_is_deferral(a->said);
         return;
@@ -271,7 +292,7 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
     }
     a.phase = arena_strdup(arena, json_text(json_get(canary, "status"), "phase"));
     a.group = group_name_of(arena, canary);
-    read_answer(sent, canary, &a);
+    read_answer(sent, canary, end_ms, &a);
     if (a.refused)
         a.said = advice_complete(arena, a.said, canary, "");
     a.is_replaced = !a.answered && !command_is_open(canary, order);

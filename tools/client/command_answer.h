@@ -17,6 +17,7 @@ struct command_answer {
     bool promotes;      /* a promotion has begun, and skips the rest of the analysis */
     bool is_replaced;   /* by another command */
     bool lacks_events;  /* the status says nothing about it, and Events cannot be listed */
+    bool skips_events;  /* the status says nothing about it, and Events were not to be read */
     const char *images; /* of the release that the operator obeys it for; NULL = not known */
     const char *old_images; /* of the version before that release; NULL = not known */
     int share;              /* of the new version, in percent; -1 = no release with a share runs */
@@ -48,6 +49,7 @@ struct command_sent {
     const char *ns, *name;
     const struct command_order *order;
     const cJSON *last_answer; /* from before the order was sent */
+    bool skips_events;        /* read the answer only from the Canary */
 };
 /*
  * Wait up to `patience_ms` for the operator to answer the sent command. The result's texts are in

@@ -70,7 +70,8 @@ int command_job_select(struct command_job *job, const struct selection *selectio
                                             .name = selection->names[i].name});
     if (c->is_named)
         return 0;
-    job->last_answer = command_last_answer(c->kube, c->arena, selection->ns, nullptr);
+    if (!command_is_freeze(c))
+        job->last_answer = command_last_answer(c->kube, c->arena, selection->ns, nullptr);
     return selection_list(selection, c->kube, add_listed, job, reterr);
 }
 
@@ -88,12 +89,14 @@ struct command_sent command_sent_of(const struct command_job *job, const struct 
 {
     const struct command_context *c = &job->context;
 
+    /* A freeze may be for thousands of Canaries, and the server scans all Events for each list. */
     return (struct command_sent){.kube = c->kube,
                                  .arena = c->arena,
                                  .ns = item->ns,
                                  .name = item->name,
                                  .order = &c->order,
-                                 .last_answer = c->is_named ? item->last_answer : job->last_answer};
+                                 .last_answer = c->is_named ? item->last_answer : job->last_answer,
+                                 .skips_events = command_is_freeze(c)};
 }
 
 /* ---- many at a time ---- */

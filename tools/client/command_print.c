@@ -52,6 +52,8 @@ static const char *outcome_of(const struct command_answer *a)
         return "was refused";
     if (a->is_done)
         return "was carried out";
+    if (a->answered && a->skips_events)
+        return "has reached the operator";
     if (a->answered && a->lacks_events)
         return "is no longer pending, but only an Event says whether it was carried out; that "
                "needs permission to list events";
