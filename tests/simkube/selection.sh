@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/playground.sh
 . "$root/tests/support/playground.sh"
-playground_start {abort,failed,group,named,promote,revert,unseen,wait,zreach}-{a,b} {abort,wait}-idle bystander
+playground_start {abort,failed,group,named,promote,removed,revert,unseen,wait,zreach}-{a,b} {abort,wait}-idle bystander
 
 select_as() { # LABEL [ANNOTATIONS]: $these then selects the Canaries LABEL-*
     local name
@@ -123,6 +123,15 @@ test_a_wait_ends_at_the_first_rejection_and_aborts_nothing() {
     says 'default/wait-b: shop:2 was rejected'
     says 'default/wait-a: shop:3 has no verdict yet'
     has_phase wait-a Progressing
+}
+
+test_a_wait_leaves_out_a_service_that_the_deploy_has_removed() {
+    select_as removed
+    edit_canary removed-b '{"metadata": {"finalizers": ["example.com/slow"]}}'
+    curl -sf -o /dev/null -X DELETE "$api/apis/flagger.app/v1beta1/namespaces/default/canaries/removed-b"
+    curl -sf -o /dev/null -X DELETE "$api/apis/apps/v1/namespaces/default/deployments/removed-b"
+    exits 0 "$coalmine" status "${these[@]}" --wait
+    does_not_say removed-b
 }
 
 test_no_command_reaches_far_by_accident() {
