@@ -75,12 +75,24 @@ test_a_further_argument_obeys_exclude() {
     cart >tests/e2e/assert.yaml
     compare 2 tests
     says 'under exclude in .coalmine.yaml'
-    printf 'canary: gone.yaml\nexpect: {phase: Failed}\n' >tests/e2e/other.yaml
     printf 'canary: ../deploy/cart.yaml\nexpect: {phase: Succeeded}\n' >tests/healthy.yaml
     hide tests/e2e
     sed -i 's/min: 99/min: 99.5/' deploy/cart.yaml
     compare 0 tests
-    does_not_say other.yaml
+}
+test_exclude_hides_no_scenario_from_diff_or_test() {
+    local words
+    checkouts
+    mkdir tests
+    printf 'canary: ../deploy/cart.yaml\nmetrics: {request-success-rate: [97, 97, 100]}\nexpect: {phase: Failed}\n' >tests/dip.yaml
+    hide 'tests/**'
+    sed -i 's/threshold: 2/threshold: 3/' deploy/cart.yaml
+    exits 1 "$coalmine" test deploy tests
+    says 'FAILED tests/dip.yaml'
+    for words in tests --scenarios=tests --scenarios=tests/dip.yaml; do
+        compare 1 "$words"
+        says 'ends differently'
+    done
 }
 
 run_cases

@@ -54,8 +54,7 @@ struct corpus {
 };
 
 /* Add the scenarios of a file or a folder to the list `files`. Returns 0 or an exit code. */
-int corpus_find(cJSON *files, const char *path, const char *const *exclude,
-                const struct scenario_options *options);
+int corpus_find(cJSON *files, const char *path, const struct scenario_options *options);
 /*
  * Simulate those scenarios with both Canaries. `options` has no Canary, and the second policy's
  * paths. Returns 0 or an exit code after telling what is wrong; a scenario that cannot be read by
