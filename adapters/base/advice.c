@@ -1,14 +1,28 @@
 #include "adapters/base/advice.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/shell_word.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/base/words.h"
+#include "engine/num.h"
 
 #define APPROVE "coalmine approve"
 #define UNPAUSE "kubectl rollout resume"
+
+struct approval approval_parse(struct arena *arena, const char *value)
+{
+    const char *at = value ? strchr(value, '@') : nullptr;
+    int64_t number;
+    int32_t step;
+
+    if (at == nullptr || at == value || !num_parse_int(at + 1, strlen(at + 1), &number) ||
+        ckd_add(&step, number, 0) || step <= 0)
+        return (struct approval){value, 0};
+    return (struct approval){or_no_memory(arena_strndup(arena, value, (size_t)(at - value))), step};
+}
 
 /* Return the command that `text` begins with, unless options or NAMESPACE/NAME follow it. */
 static const char *bare_command(const char *text)
@@ -30,7 +44,7 @@ static const char *bare_command(const char *text)
 }
 
 static void add_command(struct strbuf *out, const char *command, const cJSON *canary,
-                        const char *revision)
+                        struct approval approval)
 {
     const cJSON *metadata = json_get(canary, "metadata");
     const struct shell_word ns = shell_word(json_text(metadata, "namespace"));
@@ -42,12 +56,15 @@ static void add_command(struct strbuf *out, const char *command, const cJSON *ca
         return;
     }
     strbuf_addf(out, "%s %s/%s", command, ns.text, shell_word(json_text(metadata, "name")).text);
-    if (strcmp(command, APPROVE) == 0 && *revision != '\0')
-        strbuf_addf(out, " --revision %s", shell_word(revision).text);
+    if (strcmp(command, APPROVE) != 0 || approval.release == nullptr || *approval.release == '\0')
+        return;
+    strbuf_addf(out, " --revision %s", shell_word(approval.release).text);
+    if (approval.step > 0)
+        strbuf_addf(out, "@%d", approval.step);
 }
 
 const char *advice_complete(struct arena *arena, const char *text, const cJSON *canary,
-                            const char *revision)
+                            struct approval approval)
 {
     struct strbuf out = STRBUF_INIT;
     const char *whole;
@@ -58,7 +75,7 @@ const char *advice_complete(struct arena *arena, const char *text, const cJSON *
         const char *command = bare_command(at);
 
         if (command)
-            add_command(&out, command, canary, revision);
+            add_command(&out, command, canary, approval);
         else
             strbuf_addc(&out, *at);
         at += command ? strlen(command) : 1;

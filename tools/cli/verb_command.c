@@ -4,6 +4,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "adapters/base/advice.h"
 #include "adapters/base/json_build.h"
 #include "adapters/http/loop.h"
 #include "adapters/http/poller.h"
@@ -234,16 +235,19 @@ static int run(const struct args *args)
     struct steering s = {.args = args, .job = {.has_timeout = args_has(args, "timeout")}};
     struct http_options proxies = proxies_of_environment();
     struct kube_config *config = nullptr;
+    struct approval named;
     struct arena *arena;
 
     if (check_usage(args) != EXIT_YES || !command_patience(args, &s.job.patience_ms))
         return EXIT_USAGE;
     arena = s.job.context.arena = or_abort(arena_new(0));
+    named = approval_parse(arena, args_get(args, "revision", nullptr));
+    s.job.context.step = named.step;
     s.job.context.order = (struct command_order){
         .command = args->verb->name,
         .who = args_get(args, "who", user_of_environment(arena)),
         .why = args_get(args, "reason", ""),
-        .release = args_get(args, "revision", nullptr),
+        .release = named.release,
         .now_ms = clock->wall_ms(clock->self)};
     s.rc = selection_read(args, arena, &proxies, &config, &s.selection);
     if (s.rc == EXIT_YES) {

@@ -294,7 +294,7 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
     a.group = group_name_of(arena, canary);
     read_answer(sent, canary, end_ms, &a);
     if (a.refused)
-        a.said = advice_complete(arena, a.said, canary, "");
+        a.said = advice_complete(arena, a.said, canary, (struct approval){});
     a.is_replaced = !a.answered && !command_is_open(canary, order);
     a.rolls_back = !a.answered && !a.is_replaced && event_text_is_rollback(a.said);
     a.knows_pause = state_annotation_text(canary) != NULL;

@@ -95,7 +95,8 @@ static const char *why_not(const struct command_context *c, const struct outlook
                         action == ACTION_APPROVE && phase_moves(o->status.phase) && !spec->suspend
                             ? ", and does not wait at a manual step"
                             : "",
-                        advice_complete(o->arena, action_instead(o, action), o->object, o->release));
+                        advice_complete(o->arena, action_instead(o, action), o->object,
+                                        (struct approval){o->release, o->status.canary_weight}));
 }
 
 /* Return why a promote must name its revision, or NULL if it need not. */
@@ -161,7 +162,8 @@ static const char *why_outdated(const struct command_context *c, const struct ou
     const char *revision = c->order.release;
     const struct seen seen = {
         .action = ACTION_APPROVE,
-        .version = revision && release_fits(revision, o->release) ? o->release : revision};
+        .version = revision && release_fits(revision, o->release) ? o->release : revision,
+        .step = c->step};
     const char *outdated = seen_outdated(o, &seen, NULL);
 
     return outdated ? arena_printf(c->arena, "there is nothing to approve: %s", outdated) : NULL;

@@ -12,6 +12,7 @@ struct command_context {
     struct kube_client *kube;
     struct arena *arena;
     struct command_order order;
+    int32_t step;  /* the weight of the manual step that --revision names, or 0 */
     bool is_named; /* otherwise -l or --all has selected them, and command_guards.h applies */
 };
 

@@ -511,7 +511,8 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     obstacles_find(o, options->now_ms);
     o->holder.needs_person |= o->holder.is_stuck;
     point_to_hidden_part(o);
-    o->holder.advice = advice_complete(o->arena, o->holder.advice, canary, o->release);
+    o->holder.advice = advice_complete(o->arena, o->holder.advice, canary,
+                                       (struct approval){o->release, o->status.canary_weight});
     if (!phase_moves(o->status.phase) || !spec_is_playable(&o->canary.spec) || o->invalid ||
         o->is_rolling_back)
         return 0;

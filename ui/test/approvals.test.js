@@ -88,6 +88,8 @@ test("a dialog, a link and the CLI approve one step once", async () => {
   const link = await until("the chat has a link", () => /steps(\?do=approve[^|]*)\|/.exec(chatHeard)?.[1]);
   const query = JSON.parse(`"${link}"`).replaceAll("&amp;", "&");
   const late = await begin("steps", /^Approve.*goes on to 50%/);
+  const offered = async () => /coalmine (approve .*)/.exec((await world.verb("status", "prod/steps")).said)?.[1].split(" ");
+  const command = await until("status offers a command", offered);
   const linked = await view("steps", query);
   await linked.getByLabel("Reason").fill("tested");
   assert.equal(await submit(linked), 202);
@@ -98,9 +100,14 @@ test("a dialog, a link and the CLI approve one step once", async () => {
   const again = await view("steps", query);
   await again.getByText("Approve: its step at 10% is approved already.").waitFor();
   assert.ok(!(await again.getByRole("dialog").isVisible()));
+  assert.deepEqual(await world.verb(...command), {
+    code: 1,
+    said: "coalmine: prod/steps: there is nothing to approve: its step at 10% is approved already\n",
+  });
 
+  const next = await until("status offers the next command", offered);
   assert.equal((await world.verb("pause", "prod/steps", "--wait")).code, 0); // it stays at its step
-  const approved = await world.verb("approve", "prod/steps", "--wait");
+  const approved = await world.verb(...next, "--wait");
   assert.equal(approved.code, 0, approved.said);
   assert.deepEqual(await world.verb("approve", "prod/steps"), {
     code: 1,
