@@ -87,8 +87,7 @@ static const char *outdated_gate(const struct outlook *o, const struct seen *see
                    ? APPROVED ", and has started"
                    : "this gate can be opened for one release only after that release has started";
     }
-    /* A script that names no version sets the gate, whatever state it has. */
-    state = kube && seen->version ? gate_ask(o, kube, seen->gate).state : GATE_UNKNOWN;
+    state = kube ? gate_ask(o, kube, seen->gate).state : GATE_UNKNOWN;
     if (state == GATE_OPEN)
         return "this gate is open for every release already";
     if (state == GATE_OPEN_ONCE && seen->once)

@@ -18,8 +18,8 @@ struct seen {
 
 /*
  * Return why the action no longer applies to what the person saw, such as "this release is approved
- * already", or NULL if it still does. With `kube` and a version, this also asks whether a gate is
- * open already, and waits for the answer.
+ * already", or NULL if it still does. With `kube`, this also asks whether a gate is open already,
+ * and waits for the answer.
  */
 const char *seen_outdated(const struct outlook *o, const struct seen *seen,
                           struct kube_client *kube);

@@ -22,7 +22,12 @@ before(async () => {
     return objects;
   };
   world = await start({
-    objects: [...manual("gated", { webhooks: [gate("start", "confirm-rollout")] }), ...manual("steps"), ...manual("replaced")],
+    objects: [
+      ...manual("gated", { webhooks: [gate("start", "confirm-rollout")] }),
+      ...manual("steps"),
+      ...manual("replaced"),
+      ...application("scripted", { webhooks: [gate("start", "confirm-rollout")] }),
+    ],
     operatorOptions: [
       "--slack-url",
       `http://127.0.0.1:${chat.address().port}/`,
@@ -65,6 +70,18 @@ async function submit(page) {
   return (await answer).status();
 }
 const notice = (page, words) => page.getByRole("dialog").getByRole("alert").getByText(words).waitFor();
+
+test("a script opens a gate before its deploy, and may repeat that", async () => {
+  await reaches("scripted", "Initialized");
+  const { version } = await world.api("rollouts/prod/scripted");
+  const ask = (once) => world.api("rollouts/prod/scripted/open", { reason: "tested", version, gate: "start", once });
+  const next = { said: "done; the gate is open for the next release" };
+  assert.deepEqual([await ask(true), await ask(true)], [next, next]);
+  assert.deepEqual(await ask("next"), { error: "the next release is approved already" });
+  assert.ok((await ask("this")).error);
+  const all = { said: "done; the gate is open for every release" };
+  assert.deepEqual([await ask(false), await ask(false)], [all, all]);
+});
 
 test("a second approval of a start does not approve the next release", async () => {
   await reaches("gated", "Waiting");
