@@ -64,8 +64,10 @@ static const char *outdated_step(const struct outlook *o, const struct seen *see
     if (step > 0 && step < o->status.canary_weight)
         return arena_printf(o->arena, "its step at %d%% is approved already",
                             spec_share(&o->canary.spec, step));
-    if (is_approved || (waits && approval_is_pending(o)))
+    if (is_approved)
         return "this step is approved already";
+    if (waits && approval_is_pending(o))
+        return "an approval of this step is sent already, but no operator has carried it out yet";
     return nullptr;
 }
 

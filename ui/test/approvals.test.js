@@ -160,3 +160,11 @@ test("nothing that was meant for a replaced release reaches the new one", async 
   assert.equal(await submit(aborting), 202);
   await reaches("replaced", "Failed");
 });
+
+test("a second approval says if no operator has answered the first", async () => {
+  await until("it waits at its step", async () => (await world.verb("status", "prod/gated")).said.includes("coalmine approve"));
+  await world.withoutOperator(async () => {
+    assert.equal((await world.verb("approve", "prod/gated", "--wait", "--timeout", "1s")).code, 4);
+    assert.match((await world.verb("approve", "prod/gated")).said, /is sent already, but no operator has carried it out yet/);
+  });
+});
