@@ -12,4 +12,6 @@ BUILD=$(realpath "${BUILD:-build}")
 export BUILD
 cd ui && npm run --silent check || exit 1
 # This reporter ends with the tests that failed, and why.
-for name in people choices approvals waits quiet editor replay reports many obstacles; do node --test --test-reporter=spec "test/$name.test.js" || exit 1; done
+for name in people choices editor replay reports many obstacles; do node --test --test-reporter=spec "test/$name.test.js" || exit 1; done
+# These mostly wait for the operator's intervals, each in a cluster of its own.
+node --test --test-reporter=spec --test-concurrency=3 test/{approvals,waits,quiet}.test.js

@@ -23,11 +23,11 @@ let world, browser;
 before(async () => {
   world = await start({
     objects: [
-      ...application("loaded", { webhooks: [load] }, "team"),
+      ...application("loaded", { stepWeight: 60, webhooks: [load] }, "team"),
       ...application("gated", { webhooks: [gate("start", "confirm-rollout")] }, "team"),
       ...application("unshared", { metrics: unshared }),
       ...application("down", { webhooks: [down] }),
-      ...application("opened", { interval: "20s", webhooks: [gate("start", "confirm-rollout")] }),
+      ...application("opened", { webhooks: [gate("start", "confirm-rollout")] }),
       ...application("frozen", { threshold: 50 }, "ice"),
       ...application("deleted"),
       application("lost")[1],
@@ -38,7 +38,7 @@ before(async () => {
   world.values.down = `maintenance, log in with ${PASSWORD}`;
   await world.startLoadTester("--namespace-regexp", "^prod$");
   browser = await open();
-  for (const id of ["team/loaded", "team/gated", "prod/down", "ice/frozen"]) {
+  for (const id of ["team/loaded", "team/gated", "prod/down", "prod/opened", "ice/frozen"]) {
     const [namespace, name] = id.split("/");
     await reaches(id, "Initialized");
     if (name !== "frozen") await world.release(name, "2", namespace);
@@ -137,8 +137,6 @@ test("a Canary without its Deployment needs action, until that is there", async 
 });
 
 test("a gate that was just opened is no longer advised to be opened", async () => {
-  await reaches("prod/opened", "Initialized");
-  await world.release("opened", "2");
   const page = await view("prod/opened");
   await page.getByText('Gate "start" has not approved the release yet.').waitFor();
   await world.withoutOperator(async () => {
