@@ -165,7 +165,7 @@ static void inputs_init(struct takeover_inputs *in, struct loss_search *s)
         read_routes(in, kind);
     in->takeover = (struct takeover){.request = &in->requests.router,
                                      .target = in->target,
-                                     .primary = t->ask->primary,
+                                     .primary = s->is_new ? nullptr : t->ask->primary,
                                      .routes = in->routes};
 }
 
@@ -184,19 +184,38 @@ static void find_route_losses(struct loss_search *s)
     inputs_release(&in);
 }
 
-bool application_serves_alone(struct op_tick *t)
+/* Does the target serve through the user's Service and route, whether or not a primary exists? */
+static bool target_serves_alone(struct op_tick *t)
 {
     struct loss_search s = {.t = t, .is_new = true};
     struct takeover_inputs in;
     bool serves;
 
-    if (t->ask->metadata.has_primary)
-        return false;
     inputs_init(&in, &s);
     serves = takeover_serves_alone(&in.takeover) || s.is_incomplete; /* it may have a route */
     inputs_release(&in);
     losses_release(&s.found);
     return serves;
+}
+
+bool application_serves_alone(struct op_tick *t)
+{
+    return !t->ask->metadata.has_primary && target_serves_alone(t);
+}
+
+/*
+ * Can a new Canary that has its primary still wait without harm? It cannot once the Service has
+ * moved, or if only the primary has pods that could serve.
+ */
+static bool may_delay_move(struct op_tick *t)
+{
+    struct workload_readiness target;
+
+    if (t->ask->metadata.pod_spec == nullptr || !target_serves_alone(t))
+        return false;
+    target_ready(t, &target);
+    strbuf_release(&target.text);
+    return target.available > 0 || !t->ask->metadata.primary_serves;
 }
 
 /* ---- the rules of adapters/workload ---- */
@@ -271,34 +290,42 @@ static struct losses failed_lists(const struct losses *found)
     return failed;
 }
 
-/* Replace `s` with a new search, and return the loss that stops this new Canary, or NULL. */
+/*
+ * Replace `s` with a new search, and return the loss that stops this new Canary, or NULL. Once the
+ * primary exists, only a failing list stops it.
+ */
 static const char *find_stop(struct op_tick *t, struct loss_search *s)
 {
     struct losses failed;
     const char *stop;
+    bool is_unread;
 
     losses_release(&s->found);
     *s = (struct loss_search){.t = t, .is_new = true};
     loss_search_run(s);
     failed = failed_lists(&s->found);
-    if (failed.count > 0)
-        losses_add(&s->found, LOSS_STOPS, POLICY_REASON, UNREAD_TEXT);
+    is_unread = failed.count > 0;
     losses_release(&failed);
+    if (t->ask->metadata.has_primary)
+        return is_unread ? UNREAD_TEXT : nullptr;
+    if (is_unread)
+        losses_add(&s->found, LOSS_STOPS, POLICY_REASON, UNREAD_TEXT);
     stop = losses_first_stop(&s->found);
     return stop != NULL && application_serves_alone(t) ? stop : NULL;
 }
 
 int refuse_losses(struct op_tick *t, struct object_plan *plan)
 {
+    const bool has_primary = t->ask->metadata.has_primary;
     struct loss_search s = {0};
     const char *stop;
     int code = 0;
 
-    if (t->ask->metadata.has_primary)
+    if (has_primary && !may_delay_move(t))
         return 0;
     stop = find_stop(t, &s);
     /* A Canary may stay stopped for weeks, so only one that would continue asks the server. */
-    if (stop == NULL && finds_new_kinds(t->op))
+    if (stop == NULL && !has_primary && finds_new_kinds(t->op))
         stop = find_stop(t, &s);
     if (stop != NULL) {
         struct losses failed = failed_lists(&s.found);
@@ -308,7 +335,7 @@ int refuse_losses(struct op_tick *t, struct object_plan *plan)
         losses_release(&failed);
     } else if (s.awaits_list) {
         code = plan_fail(plan, -EBUSY, "waiting for the lists of policies");
-    } else if (s.found.count > 0) {
+    } else if (!has_primary && s.found.count > 0) {
         routes_report_losses(t, &s.found);
     }
     losses_release(&s.found);

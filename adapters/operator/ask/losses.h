@@ -12,7 +12,7 @@
 
 struct loss_search {
     struct op_tick *t;
-    bool is_new;        /* the Canary has no primary yet */
+    bool is_new;        /* the Canary has not taken the application over yet */
     bool is_incomplete; /* a kind is not listed yet, so the next tick may find more */
     bool awaits_list;   /* such a list is not overdue, so a new Canary waits without an alert */
     struct losses found;
@@ -37,7 +37,8 @@ void loss_search_run(struct loss_search *s);
 bool application_serves_alone(struct op_tick *t);
 /*
  * Fail `plan` with -EEXIST if a loss or a failing list stops this new Canary, or with -EBUSY while
- * a list may still come. Otherwise report its losses.
+ * a list may still come. Otherwise report its losses. From the creation of the primary until the
+ * Service moves, only the lists count.
  */
 int refuse_losses(struct op_tick *t, struct object_plan *plan);
 
