@@ -31,11 +31,30 @@ test_a_filter_on_a_route_of_another_name_is_named_and_repeated() {
     says 'HTTPRoute front.shop applies ExtensionRef to /'
     says 'coalmine.dev/route-filters: traefik.io/Middleware/login'
     does_not_say 'remove that route'
+    exits 1 "$coalmine" render app.yaml canary.yaml
+    says 'HTTPRoute front.shop applies ExtensionRef to /'
+    says 'coalmine.dev/route-filters: traefik.io/Middleware/login'
     canary 'coalmine.dev/route-filters: traefik.io/Middleware/login'
+    exits 0 "$coalmine" render app.yaml canary.yaml
     exits 0 "$coalmine" check app.yaml canary.yaml
     does_not_say CM722
     exits 0 "$coalmine" init app.yaml
     says '    coalmine.dev/route-filters: traefik.io/Middleware/login'
+}
+
+test_render_stops_for_a_filter_only_where_the_operator_does() {
+    application
+    object gateway.networking.k8s.io/v1 GRPCRoute web "parentRefs: [{name: public}], rules: [{$login, $to_web}]"
+    canary
+    exits 1 "$coalmine" render app.yaml canary.yaml
+    says 'GRPCRoute web.shop applies ExtensionRef'
+    exits 0 "$coalmine" render --profile flagger-1.44 app.yaml canary.yaml
+    sed -i '$s/}$/, status: {phase: Initialized}}/' canary.yaml
+    exits 0 "$coalmine" render app.yaml canary.yaml
+    application
+    route other "{$login, backendRefs: [{name: other, port: 80}]}"
+    canary
+    exits 0 "$coalmine" render app.yaml canary.yaml
 }
 
 test_the_middlewares_of_an_ingress_or_ingress_route_count_too() {
@@ -51,6 +70,11 @@ test_the_middlewares_of_an_ingress_or_ingress_route_count_too() {
         exits 1 "$coalmine" init app.yaml --gateway public
         says "$kind web.shop applies a middleware to /"
         says 'route-filters: traefik.io/Middleware/login; write none there'
+        if [ $kind = Ingress ]; then # the operator reads no IngressRoutes
+            canary
+            exits 1 "$coalmine" render app.yaml canary.yaml
+            says 'Ingress web.shop applies a middleware to /'
+        fi
         for value in none traefik.io/Middleware/login; do
             canary "coalmine.dev/route-filters: $value"
             exits 0 "$coalmine" check app.yaml canary.yaml

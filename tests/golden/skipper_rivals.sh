@@ -14,6 +14,8 @@ canary='--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web
   targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, analysis: {interval: 1m, threshold: 3, stepWeights: [10]}}}'
 losers() { # COUNT INGRESS...
     printf '%s\n' "$canary" "${@:2}" >in.yaml
+    exits "$(($1 > 0))" "$coalmine" render in.yaml
+    [ "$1" = 0 ] || says 'overlaps Ingress web'
     exits 0 "$coalmine" check in.yaml
     [ "$(cat "$out" "$err" | grep -c '\[CM722\]')" = "$1" ] || fail "expected $1 of CM722 in: ${*:2}"
 }

@@ -1,7 +1,6 @@
 #include "adapters/operator/ask/skipper_rivals.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "adapters/base/json_build.h"
 
@@ -61,18 +60,4 @@ cJSON *skipper_rivals_find(struct op_tick *t, struct feed *feed)
     json_free(s.keys);
     arena_free(arena);
     return s.effects;
-}
-
-const char *skipper_rivals_loss(struct op_tick *t, const cJSON *effects)
-{
-    const char *source = t->decoded->objects.ingress.name;
-    const char *first = NULL;
-
-    for (const cJSON *e = build_members(effects); e != NULL; e = e->next) {
-        if (e->valueint == SKIPPER_LOSES && (first == NULL || strcmp(e->string, first) < 0))
-            first = e->string;
-    }
-    return first ? arena_printf(t->arena, SKIPPER_LOSS_FORMAT ": " SKIPPER_HINT_FORMAT, first,
-                                source, source)
-                 : NULL;
 }

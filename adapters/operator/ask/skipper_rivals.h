@@ -11,7 +11,5 @@
  * one that may compete, by NAME.NAMESPACE. The caller frees the result.
  */
 cJSON *skipper_rivals_find(struct op_tick *t, struct feed *feed);
-/* Describe the first of those Ingresses, by name, that would lose requests; or return NULL. */
-const char *skipper_rivals_loss(struct op_tick *t, const cJSON *effects);
 
 #endif
