@@ -14,7 +14,7 @@
 
 /* What the operator's process would contribute. */
 struct canary_options {
-    const char *mesh_provider;    /* -mesh-provider; NULL = CANARY_PROVIDER */
+    const char *mesh_provider;    /* -mesh-provider; NULL = canary_guess_provider() */
     const char *cluster_name;     /* -cluster-name; NULL = none */
     bool no_config_tracking;      /* -enable-config-tracking=false */
     struct deviations deviations; /* the profile */
