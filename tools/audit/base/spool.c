@@ -475,8 +475,8 @@ static const char *const replace_rollouts[] = {
     "'$.spec.scaleTargetRef.kind') = 'Rollout' AND (ns, " SCALED_NAME ") IN (SELECT ns, name FROM "
     "rollouts)",
     /* Argo adds this label to the selectors of a Rollout's Services. */
-    "UPDATE objects SET json = json_remove(json, '$.spec.selector.rollouts-pod-template-hash') "
-    "WHERE kind = 'Service' AND ns IN (SELECT ns FROM rollouts)",
+    ("UPDATE objects SET json = json_remove(json, '$.spec.selector.rollouts-pod-template-hash') "
+     "WHERE kind = 'Service' AND ns IN (SELECT ns FROM rollouts)"),
 };
 
 void spool_replace_rollouts(struct spool *s)
