@@ -60,8 +60,10 @@ docs/checks/README.md)
     cat canary.yaml ingress.yaml | sed 's/^  service:/  ingressRef: {apiVersion: networking.k8s.io\/v1, kind: Ingress, name: podinfo}\n&/' >app/templates/all.yaml
     echo '{apiVersion: v2, name: app, version: 1.0.0}' >app/Chart.yaml
     ;;
-docs/ci/README.md)
-    mkdir -p overlays/prod app/templates
+docs/ci/README.md) # this page is for the reader's own repository
+    rm -r tests
+    mkdir -p overlays/prod app/templates tests
+    echo '{canary: "-", expect: {phase: Succeeded}}' >tests/healthy.yaml
     tee overlays/prod/canary.yaml app/templates/canary.yaml <"$ROOT/docs/checks/base.yaml" >/dev/null
     echo 'resources: [canary.yaml]' >overlays/prod/kustomization.yaml
     echo '{apiVersion: v2, name: app, version: 1.0.0}' >app/Chart.yaml
