@@ -379,7 +379,9 @@ static int results[COMMAND_FAILED + 1];
 static void send_to_all(struct opworld *v)
 {
     struct command_job job = {
-        .context = {v->kube, arena_new(0), {.command = command, .now_ms = v->now_ms}, false},
+        .context = {.kube = v->kube,
+                    .arena = arena_new(0),
+                    .order = {.command = command, .now_ms = v->now_ms}},
         .tasks = v->tasks};
     struct kube_error error;
 

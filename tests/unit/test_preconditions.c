@@ -117,7 +117,9 @@ static int abort_first(void *self, const struct http_request *req, struct http_r
 static void send_to_all(struct opworld *v)
 {
     struct command_job job = {
-        .context = {v->kube, arena_new(0), {.command = command_for_all, .now_ms = v->now_ms}, false}};
+        .context = {.kube = v->kube,
+                    .arena = arena_new(0),
+                    .order = {.command = command_for_all, .now_ms = v->now_ms}}};
     struct kube_error error;
 
     ck_assert_int_eq(command_job_select(&job, &(struct selection){0}, &error), 0);
