@@ -127,7 +127,7 @@ function Page({ about }: { about?: About | null }) {
       ) : view === "play" ? (
         about !== undefined && <Play about={about} />
       ) : view === "rollout" && path.length === 3 ? (
-        <Rollout key={path.join("/")} namespace={path[1]} name={path[2]} readOnly={about?.readOnly ?? false} />
+        <Rollout key={path.join("/")} namespace={path[1]} name={path[2]} about={about} />
       ) : (
         <Now query={query} />
       )}

@@ -193,6 +193,12 @@ test("a read-only dashboard says that it cannot follow a link to an action", asy
   const own = await start({ objects: application("cart"), operate: false, uiOptions: ["--read-only"] });
   t.after(() => own.stop());
   const page = await tab(browser);
+  // The page learns that it is read-only only after it has shown the release.
+  await page.route(/\/api\/v1\/about/, async (route) => {
+    await page.getByRole("heading", { level: 1 }).getByText("cart").waitFor();
+    await redrawn(page);
+    await route.continue();
+  });
   await page.goto(`${own.page}&at=/rollout/prod/cart?do=abort`);
   await page.getByText("This dashboard is read-only.").waitFor();
   await redrawn(page);
