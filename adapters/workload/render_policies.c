@@ -70,7 +70,7 @@ static bool has_primary(void *self, const char *ns, const char *label, const cha
         const struct node *labels =
             target ? node_at(target->spec, "selector", "matchLabels", NULL) : NULL;
 
-        if (!is_same_text(version_label_of(labels), label) ||
+        if (!target || !is_same_text(version_label_of(labels), label) ||
             !is_same_text(node_scalar(node_get(labels, label)), value))
             continue;
         has = true;
