@@ -91,7 +91,9 @@ static cJSON *made_of_primary(const cJSON *primary)
 bool workload_was_made_unpromoted(const struct workload_request *q)
 {
     cJSON *primary = primary_of(q), *made_of = made_of_primary(primary);
-    const bool is_unpromoted = json_bool(made_of, "unpromoted", false);
+    const char *promoted = json_text(json_get(q->object, "status"), "lastPromotedSpec");
+    /* An undo can bring the note back after a later promotion. */
+    const bool is_unpromoted = *promoted && strcmp(json_text(made_of, "insteadOf"), promoted) == 0;
 
     json_free(made_of);
     json_free(primary);
