@@ -108,6 +108,13 @@ void fleet_saw_target(struct fleet_member *m, revision_t target, revision_t conf
 #define FLEET_PROGRESS_DONE INT32_MAX /* it has nothing to release, or is being promoted */
 int32_t fleet_progress(const struct fleet_member *m);
 
+/* What a person must do so that a member of a failed group can go on: `cure`, to member `by`. */
+struct fleet_block {
+    const struct fleet_member *by; /* NULL = no failure blocks the member */
+    const char *cure;              /* such as "fix or revert" */
+};
+struct fleet_block fleet_block_of(const struct fleet_member *m);
+
 void fleet_tick_begins(struct fleet_member *m, enum tick_kind kind);
 /* Answer an ASK_OTHERS. Unless the answer is OK, `why` gets the reason, for an Event. */
 enum outcome fleet_answer(struct fleet *f, struct fleet_member *m, const struct ask *ask,

@@ -58,6 +58,7 @@ bool member_is_expected(const struct fleet_member *m);
 struct set_hold {
     const struct fleet_member *by;
     const char *why;
+    const struct fleet_member *to_change; /* a fix or a revert of this member ends the block */
 };
 struct set_hold set_hold_of(const struct fleet_member *m);
 /* Is any member of m's set waiting to start, or being analysed? */
