@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compare the forecasts of `coalmine sweep` with the real operator and a real Prometheus.
 
-    make calibration [SETUPS="NAME..."] [COPIES=40] [MINUTES=45] [KEEP=FOLDER]
+    make calibration [SETUPS="NAME..."] [COPIES=25] [MINUTES=60] [KEEP=FOLDER]
 
 Each setup of setups.py has COPIES equal services in a simulated cluster. A round deploys a new version to all of them,
 and waits for their verdicts. A round with a late tick or an error of the operator is discarded as a whole, because dropping
@@ -218,7 +218,7 @@ def number(name: str, default: int) -> int | None:
 def main() -> int:
     known = {setup.name: setup for setup in SETUPS}
     names = os.environ.get("SETUPS", "").split() or list(known)
-    copies, minutes, keep = number("COPIES", 40), number("MINUTES", 45), os.environ.get("KEEP")
+    copies, minutes, keep = number("COPIES", 25), number("MINUTES", 60), os.environ.get("KEEP")
     if not copies or not minutes or not set(names) <= set(known) or (keep and os.path.exists(keep)):
         print(f"error: expected whole numbers in COPIES and MINUTES, a new folder in KEEP, and SETUPS among: {' '.join(known)}",
               file=sys.stderr)

@@ -9,7 +9,7 @@ import os
 import random
 import time
 
-from setups import OLD_ERRORS, Object, Setup
+from setups import OLD_ERRORS, PROBE_S, Object, Setup, Spelling
 
 
 class Pod:
@@ -17,6 +17,7 @@ class Pod:
         self.setup, self.workload = setup, workload
         self.errors = OLD_ERRORS if workload.endswith("-primary") else setup.errors
         self.is_ready = False
+        self.started = time.time()
         routes = range(setup.routes if setup.begins_at_zero else 0)
         self.counts = {(route, status): 0 for route in routes for status in (200, 500)}
 
@@ -24,21 +25,31 @@ class Pod:
         key = random.randrange(self.setup.routes), 500 if random.random() < self.errors else 200
         self.counts[key] = self.counts.get(key, 0) + 1
 
-    def series(self, route: int, status: int) -> str:
-        if self.setup.has_template:
-            return f'http_requests_total{{path="/{route}",status="{status}"}}'
-        return f"istio_requests_total{{{self.istio_labels(status)}}}"
+    def own_metrics(self) -> list[str]:
+        return [f'http_requests_total{{path="/{route}",status="{status}"}} {count}' for (route, status), count in self.counts.items()]
 
-    def istio_labels(self, status: int) -> str:
-        return (f'reporter="destination",destination_workload_namespace="{self.setup.name}",'
-                f'destination_workload="{self.workload}",request_protocol="http",response_code="{status}"')
+    def own_histogram(self) -> list[str]:
+        """Return the application's durations, which include the kubelet's probes. Every request takes 50 ms."""
+        counts = {f'path="/{route}",status="{status}"': count for (route, status), count in self.counts.items()}
+        counts['path="/healthz",status="200"'] = 1 + int((time.time() - self.started) / PROBE_S)
+        return [f"http_request_duration_seconds_{line}" for labels, count in counts.items()
+                for line in (f"count{{{labels}}} {count}", f"sum{{{labels}}} {count * 0.05}",
+                             f'bucket{{{labels},le="0.1"}} {count}', f'bucket{{{labels},le="+Inf"}} {count}')]
+
+    def istio_metrics(self) -> list[str]:
+        """Return the sidecar's series. Every request takes at most 100 ms."""
+        lines = []
+        for (_, status), count in self.counts.items():
+            labels = (f'reporter="destination",destination_workload_namespace="{self.setup.name}",'
+                      f'destination_workload="{self.workload}",request_protocol="http",response_code="{status}"')
+            lines.append(f"istio_requests_total{{{labels}}} {count}")
+            if self.setup.has_latency:
+                lines += [f'istio_request_duration_milliseconds_bucket{{{labels},le="{edge}"}} {count}' for edge in ("100", "+Inf")]
+        return lines
 
     def metrics(self) -> bytes:
-        lines = [f"{self.series(*key)} {count}\n" for key, count in self.counts.items()]
-        if self.setup.has_latency:  # every request takes at most 100 ms
-            lines += [f'istio_request_duration_milliseconds_bucket{{{self.istio_labels(status)},le="{edge}"}} {count}\n'
-                      for (_, status), count in self.counts.items() for edge in ("100", "+Inf")]
-        return "".join(lines).encode()
+        lines = {Spelling.OWN_TEMPLATE: self.own_metrics, Spelling.SERIES: self.own_histogram}.get(self.setup.spelling, self.istio_metrics)
+        return "".join(line + "\n" for line in lines()).encode()
 
 
 class Service:
@@ -98,7 +109,7 @@ class Services:
         """Watch the cluster. Raises an error if a watch ends, because the traffic would go stale."""
         async def watch(path: str, method: str) -> None:
             reader, writer = await asyncio.open_connection("127.0.0.1", api_port, limit=1 << 22)
-            writer.write(f"GET {path}?watch=true&timeoutSeconds=3600 HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n".encode())
+            writer.write(f"GET {path}?watch=true&timeoutSeconds=86400 HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n".encode())
             while line := await reader.readline():
                 event = json.loads(line) if line.startswith(b"{") else {}
                 if event.get("type") in ("ADDED", "MODIFIED", "DELETED"):

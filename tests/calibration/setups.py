@@ -1,12 +1,24 @@
 """The policies and services that the calibration releases, and their manifests."""
 from dataclasses import dataclass
+from enum import Enum
 from typing import Any
 
 Object = dict[str, Any]
 
 STEPS = 5
-LAST_WAIT_S = 900  # how long the last check of a built-in metric may wait for requests
+LAST_WAIT_S = 900  # how long the last check usually waits for requests at most
 OLD_ERRORS = 0.001  # the share of requests that a primary fails
+PROBE_S = 5  # a readiness and a liveness probe, each with the default period
+
+
+class Spelling(Enum):
+    """How a Canary asks for at most 1% errors. The value names it in the table."""
+    BUILT_IN = ""
+    ISTIO_TEMPLATE = "as a template"
+    MIN_SAMPLES = "`min-samples=5` on the latency"
+    GATHER = "`gather=100`"
+    SERIES = "`coalmine.dev/series` with probes"
+    OWN_TEMPLATE = "a template on the application's counter"
 
 
 @dataclass(frozen=True)
@@ -17,7 +29,7 @@ class Setup:
     pods: int
     rps: float
     errors: float  # the share of requests that the new version fails
-    has_template: bool = False  # a rate() of the application's counter, instead of Istio's built-in metric
+    spelling: Spelling = Spelling.BUILT_IN
     routes: int = 1
     threshold: int = 3
     begins_at_zero: bool = False  # a pod creates all its series when it starts
@@ -28,35 +40,55 @@ class Setup:
 
     def longest_s(self) -> int:
         """Return the time that a round is expected to need at most."""
-        return self.interval_s * (STEPS + self.threshold + 6) + (0 if self.has_template else LAST_WAIT_S)
+        return self.interval_s * (STEPS + self.threshold + 6) + LAST_WAIT_S
 
 
-def tutorial(name: str, rps: float, errors: float, scrape_s: int = 15, times: int = 1) -> Setup:
+def tutorial(name: str, rps: float, errors: float, spelling: Spelling = Spelling.BUILT_IN, scrape_s: int = 15, times: int = 1) -> Setup:
     """Return the policy of Flagger's tutorial for Istio, without its load test."""
-    what = "Istio's tutorial" + ("" if scrape_s == 15 else f", a scrape every {scrape_s}s")
-    return Setup(name, what, pods=2, rps=rps, errors=errors, threshold=5, interval_s=60, scrape_s=scrape_s, has_latency=True, times=times)
+    what = ["Istio's tutorial", spelling.value, "" if scrape_s == 15 else f"a scrape every {scrape_s}s"]
+    return Setup(name, ", ".join(filter(None, what)), pods=2, rps=rps, errors=errors, spelling=spelling, threshold=5,
+                 interval_s=60, scrape_s=scrape_s, has_latency=True, times=times)
+
+
+def bad_and_healthy(name: str, rps: float, spelling: Spelling = Spelling.BUILT_IN, scrape_s: int = 15, times: int = 1) -> list[Setup]:
+    """Return the tutorial with a version that fails 5% of its requests, and with one that is as good as the primary."""
+    return [tutorial(f"{name}-{version}", rps, errors, spelling, scrape_s, times)
+            for version, errors in (("bad", 0.05), ("healthy", OLD_ERRORS))]
 
 
 SETUPS = [
-    tutorial("half-bad", 0.5, 0.05),
-    tutorial("half-healthy", 0.5, OLD_ERRORS),
-    tutorial("one-bad", 1, 0.05, times=3),
-    tutorial("one-healthy", 1, OLD_ERRORS, times=3),
-    tutorial("five-bad", 5, 0.05),
-    tutorial("five-healthy", 5, OLD_ERRORS),
-    tutorial("scrapes-bad", 1, 0.05, scrape_s=30),
-    tutorial("scrapes-healthy", 1, OLD_ERRORS, scrape_s=30),
+    *bad_and_healthy("half", 0.5, times=2),
+    *bad_and_healthy("half-template", 0.5, Spelling.ISTIO_TEMPLATE, times=2),
+    *bad_and_healthy("half-samples", 0.5, Spelling.MIN_SAMPLES, times=2),
+    *bad_and_healthy("half-gather", 0.5, Spelling.GATHER, times=2),
+    *bad_and_healthy("half-series", 0.5, Spelling.SERIES, times=2),
+    *bad_and_healthy("five", 5),
+    *bad_and_healthy("five-template", 5, Spelling.ISTIO_TEMPLATE),
+    *bad_and_healthy("five-samples", 5, Spelling.MIN_SAMPLES),
+    *bad_and_healthy("five-gather", 5, Spelling.GATHER),
+    *bad_and_healthy("scrapes", 1, scrape_s=30),
     Setup("six-pods", "Istio, 6 pods", pods=6, rps=10, errors=0.02, threshold=5),
     Setup("ten-pods", "Istio, 10 pods", pods=10, rps=8, errors=0.03),
-    Setup("template", "template, 4 pods", pods=4, rps=2, errors=0.03, has_template=True),
-    Setup("routes", "template, 3 pods, 3 routes", pods=3, rps=6, errors=0.02, has_template=True, routes=3),
+    Setup("template", "template, 4 pods", pods=4, rps=2, errors=0.03, spelling=Spelling.OWN_TEMPLATE),
+    Setup("routes", "template, 3 pods, 3 routes", pods=3, rps=6, errors=0.02, spelling=Spelling.OWN_TEMPLATE, routes=3),
     Setup("zeros", "template, 4 pods, series begin at 0 (`--scrape-interval 0`)", pods=4, rps=4, errors=0.012,
-          has_template=True, begins_at_zero=True),
+          spelling=Spelling.OWN_TEMPLATE, begins_at_zero=True),
 ]
 
 NEW_PODS = 'namespace="{{ namespace }}",pod=~"{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)"'
 ERROR_PERCENT = ('100 - sum(rate(http_requests_total{%s,status!~"5.."}[{{ interval }}]))'
                  ' / sum(rate(http_requests_total{%s}[{{ interval }}])) * 100' % (NEW_PODS, NEW_PODS))
+NEW_WORKLOAD = 'reporter="destination",destination_workload_namespace="{{ namespace }}",destination_workload=~"{{ target }}"'
+ISTIO_SUCCESS_PERCENT = ('sum(rate(istio_requests_total{%s,response_code!~"5.*"}[{{ interval }}]))'
+                         ' / sum(rate(istio_requests_total{%s}[{{ interval }}])) * 100' % (NEW_WORKLOAD, NEW_WORKLOAD))
+
+# The query of the MetricTemplate, and the bound of its value.
+TEMPLATES = {Spelling.OWN_TEMPLATE: (ERROR_PERCENT, {"max": 1}), Spelling.ISTIO_TEMPLATE: (ISTIO_SUCCESS_PERCENT, {"min": 99})}
+ANNOTATIONS = {
+    Spelling.MIN_SAMPLES: {"coalmine.dev/judge.request-duration": "threshold min-samples=5"},
+    Spelling.GATHER: {f"coalmine.dev/judge.{metric}": "threshold gather=100" for metric in ("request-success-rate", "request-duration")},
+    Spelling.SERIES: {"coalmine.dev/series": "http_request_duration_seconds_count"},
+}
 
 
 def image(version: int) -> str:
@@ -77,10 +109,13 @@ def istio_crd(kind: str) -> Object:
 def shared_objects(setup: Setup, prometheus: str) -> list[Object]:
     """Return the namespace of a setup, and its MetricTemplate if it has one."""
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": setup.name}}
+    if setup.spelling not in TEMPLATES:
+        return [namespace]
+    query, _ = TEMPLATES[setup.spelling]
     template = {"apiVersion": "flagger.app/v1beta1", "kind": "MetricTemplate",
                 "metadata": {"name": "errors", "namespace": setup.name},
-                "spec": {"provider": {"type": "prometheus", "address": prometheus}, "query": ERROR_PERCENT}}
-    return [namespace, template] if setup.has_template else [namespace]
+                "spec": {"provider": {"type": "prometheus", "address": prometheus}, "query": query}}
+    return [namespace, template]
 
 
 def service_objects(setup: Setup, name: str) -> list[Object]:
@@ -91,10 +126,10 @@ def service_objects(setup: Setup, name: str) -> list[Object]:
     deployment = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata,
                   "spec": {"replicas": setup.pods, "selector": {"matchLabels": {"app": name}},
                            "template": {"metadata": {"labels": {"app": name}}, "spec": {"containers": [container]}}}}
-    metric = ({"name": "errors", "templateRef": {"name": "errors"}, "thresholdRange": {"max": 1}} if setup.has_template
+    metric = ({"name": "errors", "templateRef": {"name": "errors"}, "thresholdRange": TEMPLATES[setup.spelling][1]} if setup.spelling in TEMPLATES
               else {"name": "request-success-rate", "thresholdRange": {"min": 99}})
     latency = [{"name": "request-duration", "thresholdRange": {"max": 500}, "interval": "30s"}] if setup.has_latency else []
-    canary = {"apiVersion": "flagger.app/v1beta1", "kind": "Canary", "metadata": metadata,
+    canary = {"apiVersion": "flagger.app/v1beta1", "kind": "Canary", "metadata": metadata | {"annotations": ANNOTATIONS.get(setup.spelling, {})},
               "spec": {"provider": "istio", "targetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": name},
                        "service": {"port": 80, "targetPort": "http"},
                        "analysis": {"interval": f"{setup.interval_s}s", "threshold": setup.threshold, "stepWeight": 10,
