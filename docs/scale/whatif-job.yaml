@@ -16,7 +16,7 @@ spec:
       securityContext: {fsGroup: 65534} # the image's user writes to the volume
       containers:
         - name: sweep
-          image: registry.example.com/coalmine-loadtester:0.20.0 # the CLI with a shell; build it first (../start/install.md)
+          image: registry.example.com/coalmine-loadtester:0.21.0 # the CLI with a shell; build it first (../start/install.md)
           command:
             - /bin/sh
             - -c

@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 rules:
 - apiGroups: [flagger.app]
   resources: [canaries]
@@ -118,7 +118,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -137,7 +137,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 spec:
   replicas: 1
   strategy: {type: Recreate}
@@ -170,7 +170,7 @@ spec:
             weight: 100
       containers:
       - name: coalmine
-        image: ghcr.io/coalmine-dev/coalmine:0.20.0
+        image: ghcr.io/coalmine-dev/coalmine:0.21.0
         imagePullPolicy: IfNotPresent
         command: [coalmine, operator]
         args:

@@ -8,7 +8,7 @@ configMapGenerator:
   files: [prometheus.yml]
   options:
     disableNameSuffixHash: true
-    labels: {app.kubernetes.io/name: coalmine, app.kubernetes.io/instance: coalmine, app.kubernetes.io/version: 0.20.0}
+    labels: {app.kubernetes.io/name: coalmine, app.kubernetes.io/instance: coalmine, app.kubernetes.io/version: 0.21.0}
 patches:
 - target: {kind: Deployment, name: coalmine}
   patch: |

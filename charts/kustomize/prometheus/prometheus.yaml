@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 rules:
 - apiGroups: [""]
   resources: [pods, nodes]
@@ -32,7 +32,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: coalmine-prometheus}
 subjects:
 - {kind: ServiceAccount, name: coalmine-prometheus, namespace: coalmine-system}
@@ -45,7 +45,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 spec:
   selector: {app.kubernetes.io/name: coalmine-prometheus, app.kubernetes.io/instance: coalmine}
   ports: [{name: http, port: 9090, targetPort: http}]
@@ -58,7 +58,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coalmine
     app.kubernetes.io/instance: coalmine
-    app.kubernetes.io/version: "0.20.0"
+    app.kubernetes.io/version: "0.21.0"
 spec:
   replicas: 1
   selector:

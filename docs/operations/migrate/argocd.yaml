@@ -10,7 +10,7 @@ spec:
   source:
     repoURL: registry.example.com/charts
     chart: coalmine
-    targetRevision: 0.20.0
+    targetRevision: 0.21.0
     helm:
       skipCrds: true # as long as Flagger's Application has them
       valuesObject:

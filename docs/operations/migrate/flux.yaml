@@ -6,7 +6,7 @@ metadata: {name: coalmine, namespace: flagger-system}
 spec:
   interval: 1h
   url: oci://registry.example.com/charts/coalmine
-  ref: {tag: 0.20.0}
+  ref: {tag: 0.21.0}
   layerSelector: {mediaType: application/vnd.cncf.helm.chart.content.v1.tar+gzip, operation: copy}
 ---
 apiVersion: helm.toolkit.fluxcd.io/v2

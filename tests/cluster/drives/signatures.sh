@@ -91,7 +91,7 @@ if $upgrades; then
     start_tester "$last"
     start_new_operator
     runs_a_test "in the old load tester"
-    step=$(grep -o 'helm upgrade loadtester [^`]*' "$root/CHANGELOG.md") || fail "the changelog has no step"
+    step=$(grep -o 'helm upgrade loadtester [^`]*' "$root/docs/operations/older-versions.md") || fail "the manual has no step"
     (cd "$root" && eval "${step/-n test/-n $ns}") >/dev/null || fail "$step"
     start_tester "$build/coalmine"
     runs_a_test "with a signature"
