@@ -6,7 +6,6 @@ metadata:
   namespace: shop
   annotations:
     coalmine.dev/weight-by: pods
-    coalmine.dev/rollback: at-once
     coalmine.dev/replicas: "4"
     coalmine.dev/quick-revert: 24h
     coalmine.dev/warm-up: 1m

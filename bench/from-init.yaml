@@ -5,7 +5,6 @@ metadata:
   name: web
   namespace: shop
   annotations:
-    coalmine.dev/rollback: at-once
     coalmine.dev/replicas: "4"
     coalmine.dev/quick-revert: 24h
     coalmine.dev/warm-up: 1m

@@ -4,7 +4,6 @@ metadata:
   name: web
   namespace: shop
   annotations:
-    coalmine.dev/rollback: at-once
     coalmine.dev/judge.request-success-rate: threshold disaster=50
 spec:
   provider: istio

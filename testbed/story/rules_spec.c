@@ -57,7 +57,8 @@ static void add_annotations(const cJSON *annotations, struct story_asked *a)
             a->counts = false;
     a->watches = watch_ms > 0;
     a->quick_revert_ms = duration_of(json_text(annotations, "coalmine.dev/quick-revert"), watch_ms);
-    a->at_once = strcmp(json_text(annotations, "coalmine.dev/rollback"), "at-once") == 0;
+    if (json_get(annotations, "coalmine.dev/rollback"))
+        a->at_once = strcmp(json_text(annotations, "coalmine.dev/rollback"), "at-once") == 0;
     a->more_checks = checks_in(watch_ms, a) + checks_in(step_ms, a) - 1;
 }
 
@@ -72,6 +73,7 @@ struct story_asked asked_by(const struct stage *s, const struct watched *w)
 {
     const cJSON *spec = json_get(stage_canary(s, w->name), "spec"),
                 *analysis = json_get(spec, "analysis"), *steps = json_get(analysis, "stepWeights");
+    const struct deviations deviations = story_deviations(&s->options);
     int64_t step = json_int(analysis, "stepWeight", 0), most = json_int(analysis, "maxWeight", 100);
     struct story_asked a = {.interval_ms = duration_of(json_text(analysis, "interval"), 60000),
                             .deadline_ms = json_int(spec, "progressDeadlineSeconds", 600) * 1000,
@@ -97,6 +99,7 @@ struct story_asked asked_by(const struct stage *s, const struct watched *w)
         a.checks = steps                     ? (unsigned)json_count(steps)
                    : step > 0 && step < most ? (unsigned)((most + step - 1) / step)
                                              : 1;
+    a.at_once = deviations_have(&deviations, DEV_ROLLBACK_AT_ONCE);
     add_annotations(annotations_of(s, w), &a);
     a.at_once |= w->is_in_place;
     return a;

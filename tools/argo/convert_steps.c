@@ -329,7 +329,6 @@ static void write_threshold(struct converting *v, const struct ladder *l)
     build_set(v->analysis, "threshold", build_int(limit + 1));
     if (strictest == NULL)
         return;
-    build_set(v->annotations, ANNOTATION_PREFIX "rollback", build_str("at-once"));
     for (const struct carried *c = v->metrics; c; c = c->next)
         if (c->decides)
             name_differences(v, l, c, limit);

@@ -242,11 +242,6 @@ static void add_caveats(struct strbuf *out, const struct tuning *t)
     if (best->cost > best->bad_requests)
         strbuf_adds(&text, "The lower maxWeight misses faults that need more load; "
                            "--onset-weight tunes for those. ");
-    if (t->at_once_saves >= 0.05 && !whatif_is_for_flagger(&t->setup->source))
-        strbuf_addf(&text,
-                    "The annotation coalmine.dev/rollback: at-once would save %.1f of the %.1f %s "
-                    "requests. ",
-                    t->at_once_saves, best->bad_requests, tune_harm_name(&t->objective));
     for (const struct candidate *c = best + 1; c < best + t->count; c++)
         if (c->may && !c->meets && !c->avoided && c->cost < best->cost && !harm_of(t, c)->faults &&
             !harm_of(t, c)->scrapes && !harm_of(t, c)->test && !harm_of(t, c)->confirmation.fails) {
@@ -613,7 +608,6 @@ int tune_write_json(struct strbuf *out, const struct tuning *t)
     whatif_write_notes_json(out, t->setup->plan.notes);
     first_errors_write_json(out, &first, &t->setup->source);
     strbuf_addc(out, ',');
-    member(out, "atOnceSavesRequests", t->at_once_saves);
     strbuf_adds(out, ",\"present\":");
     add_results(out, t, t->present);
     strbuf_adds(out, ",\"patch\":");

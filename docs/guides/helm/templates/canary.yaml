@@ -4,7 +4,6 @@ kind: Canary
 metadata:
   name: {{ .Release.Name }}
   annotations:
-    coalmine.dev/rollback: at-once
     coalmine.dev/quick-revert: 24h
     {{- if not .Values.autoscaling.enabled }}
     coalmine.dev/replicas: {{ .Values.replicaCount | quote }}
