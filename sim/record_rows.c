@@ -1,6 +1,8 @@
 /* What the rows of a simulated and of a recorded release have in common. */
 #include "sim/record.h"
 
+#include "engine/relative.h"
+
 bool alert_is_sent(const struct spec *spec, const struct note *note)
 {
     bool wanted = spec->analysis.alert_count == 0;
@@ -68,7 +70,7 @@ static void check_verdict(struct check_row *c, const struct answer *answer, cons
         c->verdict = VERDICT_WAIT;
     if (answer->is_pending && !note && c->verdict != VERDICT_ERROR)
         c->verdict = VERDICT_WAIT;
-    if (c->verdict == VERDICT_FAIL &&
+    if (note && c->verdict == VERDICT_FAIL &&
         (note->id == EVENT_M_OBSERVED ? note->a : note->id) <= EVENT_M_VAL_LOW) {
         c->has_bound = true;
         c->bound = note->bound;
@@ -91,7 +93,10 @@ struct check_row check_row_of(const struct spec *spec, const struct ask *ask,
                           .primary_errors = answer->primary_errors,
                           .primary_requests = answer->primary_requests};
 
-    check_bounds(&c, m);
+    if (m->judge.is_relative)
+        c.has_max = relative_limit(answer, &c.max);
+    else
+        check_bounds(&c, m);
     check_verdict(&c, answer, verdict_note(after, ask->index));
     return c;
 }

@@ -94,6 +94,8 @@ bool testers_can_send(const char *header, const char *value);
  * test's max-wait. Call this after the judge annotations have been read.
  */
 void annotation_limit_warm_up(const struct annotation *a, struct spec *s);
+/* Make a request-mean-duration without a bound relative. Call this after the judges, too. */
+void annotation_mark_relative(struct spec *s);
 
 /* The full keys of the table, then NULL. */
 extern const char *const annotation_keys[];
