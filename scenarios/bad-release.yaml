@@ -1,5 +1,5 @@
 # Version 2 fails three requests in a hundred. The canary sees it at 20 %, and the rollout turns back
-# one interval after the second failed check.
+# at the second failed check.
 title: a bad release is rolled back
 canary:
   provider: istio
@@ -23,7 +23,7 @@ metrics:
   request-duration: 180
 expect:
   phase: Failed
-  finished: 5m
+  finished: 4m
   weights: [10, 20, 0]
   alerts:
     - New revision detected, progressing canary analysis.

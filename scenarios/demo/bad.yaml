@@ -36,7 +36,7 @@ timeline:
     deploy: v2
 expect:
   phase: Failed
-  finished: 9m
+  finished: 8m
   weights: [10, 20, 30, 0]
   never:
     canaryWeight: {above: 30}

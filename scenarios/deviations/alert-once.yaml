@@ -10,7 +10,7 @@ canary:
     metrics: [{name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}]
 timeline:
   - {at: 0s, deploy: v2}
-  - {at: 2m30s, fail: routes-set, for: 3m, text: "VirtualService podinfo.test update failed: timeout"}
+  - {at: 1m30s, fail: routes-set, for: 4m, text: "VirtualService podinfo.test update failed: timeout"}
 metrics: {request-success-rate: 90}
 expect: {phase: Failed, finished: 6m}
 runs:

@@ -19,4 +19,4 @@ metrics:
       - {from: 120m, to: 121m, is: 98}
       - {from: 180m, to: 181m, is: 98}
     otherwise: 100
-expect: {phase: Failed, finished: 3h1m, promoted: v1}
+expect: {phase: Failed, finished: 3h, promoted: v1}

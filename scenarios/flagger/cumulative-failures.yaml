@@ -12,6 +12,6 @@ canary:
 metrics: {request-success-rate: {checks: [98, 100, 100, 98, 100, 100, 98, 100]}}
 expect:
   phase: Failed
-  finished: 9m
+  finished: 8m
   checks: {request-success-rate: {pass: 4, fail: 3}}
   events: [Rolling back podinfo.test failed checks threshold reached 3]

@@ -11,5 +11,5 @@ canary:
 metrics: {request-success-rate: {checks: [50]}}
 expect:
   phase: Failed
-  finished: 30s
-  states: [{at: 20s, failedChecks: 1, phase: Progressing}]
+  finished: 20s
+  checks: {request-success-rate: 1}

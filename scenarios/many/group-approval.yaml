@@ -18,5 +18,5 @@ canaries:
   web: {metrics: {request-success-rate: {during: [{from: 20m, to: 1h, is: 96}], otherwise: 100}}}
 expect:
   canaries:
-    web: {phase: Failed, promoted: v1, finished: 22m}
-    pay: {phase: Failed, promoted: v1, finished: 22m}
+    web: {phase: Failed, promoted: v1, finished: 21m}
+    pay: {phase: Failed, promoted: v1, finished: 21m}

@@ -19,10 +19,10 @@ canaries:
   pay: {metrics: {request-success-rate: [100, 100, 96]}}
 expect:
   canaries:
-    pay: {phase: Failed, weights: [10, 20, 30, 0], finished: 8m}
+    pay: {phase: Failed, weights: [10, 20, 30, 0], finished: 7m}
     web: &taken-back
       phase: Failed
       weights: [10, 20, 30, 0]
-      finished: 8m
+      finished: 7m
       alerts: [{text: Rolling back together with pay.test of group checkout, count: 1}]
     cart: *taken-back

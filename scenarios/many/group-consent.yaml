@@ -24,4 +24,4 @@ expect:
   canaries:
     web: {phase: Succeeded, states: [{at: 2m30s, canaryWeight: 0}]}
     pay: {phase: Succeeded}
-    guest: {phase: Failed, finished: 4m}
+    guest: {phase: Failed, finished: 3m}

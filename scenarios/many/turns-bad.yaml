@@ -24,7 +24,7 @@ canaries:
   web: {metrics: {request-success-rate: 96}}
 expect:
   canaries:
-    web: {phase: Failed, finished: 4m}
-    pay: {phase: Succeeded, finished: 9m}
-    cart: {phase: Succeeded, finished: 14m}
+    web: {phase: Failed, finished: 3m}
+    pay: {phase: Succeeded, finished: 8m}
+    cart: {phase: Succeeded, finished: 13m}
     blog: {phase: Succeeded, finished: 8m}

@@ -1,5 +1,5 @@
-# R16: a threshold of 3 means three failed checks and one interval more: the rollback comes with the next tick, and
-# the canary has its 10 % until then. Exposure is (threshold + 1) intervals, not threshold.
+# R16: a threshold of 3 means three failed checks, so the canary has its 10 % for three intervals. Flagger adds a
+# fourth (flagger/one-more-interval.yaml).
 title: how long a bad release is exposed
 canary:
   provider: istio
@@ -16,7 +16,7 @@ expect:
   events:
     - {text: Advance podinfo.test canary weight 10, at: 1m}
     - {text: Halt podinfo.test advancement success rate 50.00% < 99%, at: 4m}
-    - {text: Rolling back podinfo.test failed checks threshold reached 3, at: 5m}
+    - {text: Rolling back podinfo.test failed checks threshold reached 3, at: 4m}
   states:
-    - {at: 4m, phase: Progressing, failedChecks: 3, canaryWeight: 10}
-    - {at: 5m, phase: Failed, canaryWeight: 0}
+    - {at: 3m, phase: Progressing, failedChecks: 2, canaryWeight: 10}
+    - {at: 4m, phase: Failed, canaryWeight: 0}

@@ -11,6 +11,6 @@ canary:
 metrics: {request-success-rate: {checks: [100, 98.9]}}
 expect:
   phase: Failed
-  finished: 20m
+  finished: 15m
   checks: {request-success-rate: {pass: 1, fail: 1, window: 1m}}
   events: [Rolling back podinfo.test failed checks threshold reached 1]

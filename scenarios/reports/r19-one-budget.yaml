@@ -22,7 +22,7 @@ expect:
   states:
     - {at: 1m, failedChecks: 1, canaryWeight: 0}
     - {at: 3m, failedChecks: 2, canaryWeight: 10}
-    - {at: 4m, failedChecks: 3, canaryWeight: 10}
+    - {at: 4m, phase: Failed, canaryWeight: 0}
   events:
     - /pre-rollout check acceptance failed/
     - /external check load failed/

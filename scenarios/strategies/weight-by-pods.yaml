@@ -7,4 +7,4 @@ canary:
 world: {replicas: 20}
 metrics: {request-success-rate: 90}
 timeline: [{at: 0s, deploy: v2}]
-expect: {phase: Failed, canaryWeight: 0, states: [{at: 1m30s, canaryWeight: 5}, {at: 3m30s, canaryWeight: 5}]}
+expect: {phase: Failed, canaryWeight: 0, states: [{at: 1m30s, canaryWeight: 5}, {at: 2m30s, canaryWeight: 5}]}

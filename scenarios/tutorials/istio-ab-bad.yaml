@@ -16,7 +16,7 @@ model:
     v2: {errors: 50%}
 expect:
   phase: Failed
-  finished: 5m
+  finished: 4m
   iterations: 0
   weights: [100, 0]
   events:

@@ -1,5 +1,5 @@
 # The same tutorial with a version that answers 8 % of the requests with an error. Five failed checks in a
-# row reach the threshold; the rollback comes one interval later.
+# row reach the threshold, and the last of them rolls it back.
 title: Istio canary, a bad release
 canary: ../manifests/podinfo-istio.yaml
 model:
@@ -10,7 +10,7 @@ model:
 expect:
   phase: Failed
   promoted: v1
-  finished: 7m
+  finished: 6m
   weights: [10, 0]
   checks:
     request-success-rate: {fail: 5, pass: 0}

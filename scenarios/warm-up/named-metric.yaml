@@ -4,7 +4,6 @@ canary:
   provider: kubernetes
   annotations:
     coalmine.dev/weight-by: pods
-    coalmine.dev/rollback: at-once
     coalmine.dev/warm-up: 1m, request-success-rate
   analysis:
     interval: 1m

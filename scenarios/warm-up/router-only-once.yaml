@@ -3,7 +3,6 @@ title: behind a router only the first step has a warm-up
 canary:
   provider: istio
   annotations:
-    coalmine.dev/rollback: at-once
     coalmine.dev/warm-up: 1m
   analysis:
     interval: 1m

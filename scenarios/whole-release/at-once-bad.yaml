@@ -1,4 +1,4 @@
-title: the third failed check rolls back in the same tick
+title: the annotation rolls back in the same tick, also without the deviation
 canary:
   annotations:
     coalmine.dev/rollback: at-once
@@ -16,4 +16,5 @@ expect:
   alerts: [{text: Failed checks threshold reached 3, count: 1}]
 runs:
   - {profile: default, expect: {finished: 5m}}
+  - {profile: default, comply: [rollback-at-once], expect: {finished: 5m}}
   - {profile: flagger-1.44, expect: {finished: 6m}}

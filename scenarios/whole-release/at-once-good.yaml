@@ -1,7 +1,5 @@
 title: two failed checks of three are still forgiven
 canary:
-  annotations:
-    coalmine.dev/rollback: at-once
   analysis:
     interval: 1m
     threshold: 3

@@ -1,7 +1,5 @@
 title: users go back at once even if the status cannot be written
 canary:
-  annotations:
-    coalmine.dev/rollback: at-once
   analysis:
     interval: 1m
     threshold: 3

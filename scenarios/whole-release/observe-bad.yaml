@@ -13,4 +13,4 @@ canary:
 metrics:
   request-success-rate: {during: [{from: 3m30s, to: 1h, is: 95}], otherwise: 99.9}
   request-duration: {error: connection refused}
-expect: {phase: Failed, weights: [10, 20, 30, 0], finished: 9m}
+expect: {phase: Failed, weights: [10, 20, 30, 0], finished: 8m}

@@ -1,5 +1,6 @@
 title: paused after the last failed check
 canary:
+  annotations: {coalmine.dev/rollback: next-tick}
   provider: istio
   progressDeadlineSeconds: 300
   analysis:

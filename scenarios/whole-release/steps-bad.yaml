@@ -10,4 +10,4 @@ canary:
       - {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}
 metrics:
   request-success-rate: {during: [{from: 20m30s, to: 1h, is: 95}], otherwise: 99.9}
-expect: {phase: Failed, weights: [1, 0], finished: 26m}
+expect: {phase: Failed, weights: [1, 0], finished: 25m}

@@ -12,4 +12,4 @@ canary:
       - {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}
 metrics:
   request-success-rate: {during: [{from: 27m30s, to: 1h, is: 95}], otherwise: 99.9}
-expect: {phase: Failed, weights: [10, 50, 0], finished: 33m}
+expect: {phase: Failed, weights: [10, 50, 0], finished: 32m}
