@@ -6,7 +6,7 @@ timeline:
   - {at: 35s, deploy: v2}
   - {at: 55s, pods: {primary: 3}}
   - {at: 55s, metrics: {request-success-rate: 10}}
-  - {at: 110s, restart: true}
-  - {at: 150s, restart: true}
+  - {at: 100s, restart: true}
+  - {at: 140s, restart: true}
 expect:
-  states: [{at: 135s, canaryWeight: 20}, {at: 141s, canaryWeight: 0}, {at: 146s, phase: Failed}]
+  states: [{at: 125s, canaryWeight: 20}, {at: 131s, canaryWeight: 0}, {at: 136s, phase: Failed}]

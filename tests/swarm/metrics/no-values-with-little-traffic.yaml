@@ -8,4 +8,4 @@ timeline:
 - {at: 204131ms, deploy: v2}
 until: 30m
 # From 5m on, nine requests a minute miss the canary. 0.9 to the power of 132 is one in a million.
-expect: {phase: Failed, states: [{at: 18m30s, failedChecks: 0}, {at: 24m30s, failedChecks: 5}]}
+expect: {phase: Failed, states: [{at: 18m30s, failedChecks: 0}, {at: 23m30s, failedChecks: 4}, {at: 24m30s, phase: Failed}]}

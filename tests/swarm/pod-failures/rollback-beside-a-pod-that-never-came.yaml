@@ -9,7 +9,7 @@ timeline:
   - {at: 1m, pods: {primary: 1}}
   - {at: 25m5s, deploy: v2}
 expect:
-  states: [{at: 25m45s, canaryWeight: 100}, {at: 26m, canaryWeight: 0}]
+  states: [{at: 25m35s, canaryWeight: 100}, {at: 25m50s, canaryWeight: 0}]
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler

@@ -6,5 +6,5 @@ timeline:
 - {at: 38930ms, deploy: v2}
 - {at: 95974ms, metrics: {request-success-rate: 10}}
 - {at: 98642ms, deploy: v10}
-expect: {phase: Failed, promoted: v1, states: [{at: 175s, failedChecks: 5}, {at: 190s, canaryPods: 0}]}
+expect: {phase: Failed, promoted: v1, states: [{at: 165s, failedChecks: 4}, {at: 180s, canaryPods: 0}]}
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/weight-by: pods, coalmine.dev/step-lengths: promotion=manual}}}

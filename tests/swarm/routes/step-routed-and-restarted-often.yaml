@@ -14,4 +14,4 @@ until: 15m
 expect:
   phase: Failed
   promoted: v1
-  states: [{at: 3m40s, canaryWeight: 100, failedChecks: 0}, {at: 4m20s, failedChecks: 1}]
+  states: [{at: 3m40s, canaryWeight: 100, failedChecks: 0}, {at: 4m20s, phase: Failed}]
