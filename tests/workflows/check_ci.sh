@@ -55,6 +55,9 @@ github() {
             >/dev/null || fail "SARIF on $which"
     done
 }
+minimal_workflow() {
+    expect "$want" "the workflow of README.md" bash -e -c "$(value README.md 'name: Check and test Canaries' run)"
+}
 # GitLab starts a shell through the entrypoint of the image, which here is the program itself unless the job names another one.
 gitlab() {
     local script entrypoint shell
@@ -106,6 +109,7 @@ for which in good bad settled; do
     want=0 findings=0
     [ $which != bad ] || want=1 findings=$FINDINGS
     github
+    minimal_workflow
     gitlab
     pre_commit
     git_hook
@@ -124,7 +128,8 @@ expect 0 check coalmine check --fail-on warning deploy/
 expect 1 'plain test' coalmine test deploy/
 each_example_fails() { # WORDS
     local run
-    for run in "$(value github-workflow.yml 'name: Test Canaries' run)" "$(value gitlab-ci.yml 'stage: test' script)" \
+    for run in "$(value github-workflow.yml 'name: Test Canaries' run)" "$(value README.md 'name: Check and test Canaries' run)" \
+        "$(value gitlab-ci.yml 'stage: test' script)" \
         "$(value pre-commit-config.yaml coalmine-test entry)" "sh '$here/git-hook.sh'" "make -s -f '$here/example.mk' check-canaries || exit 1"; do
         : >coalmine-test.xml
         PATH="$PWD/bin:$PATH" expect 1 "$run" sh -ec "$run"
