@@ -6,6 +6,10 @@
  * coalmine.dev/found   what an update took from an object that had been there before the Canary,
  *                      and checksums of spec.service and of kubectl's record at that time
  * coalmine.dev/given   what comes from the Canary, so that it can go (given.h)
+ *
+ * A Service that had no selector, or whose label a release has changed, is given back with the
+ * target's selector. Without a checksum, a route keeps its current rules if its gateways, hosts,
+ * paths or settings differ from the saved ones.
  */
 #ifndef COALMINE_ROUTER_FOUND_H
 #define COALMINE_ROUTER_FOUND_H

@@ -14,6 +14,8 @@
  *   added     true if the port goes when the Canary no longer needs it; false once the user has
  *             declared such a port
  *
+ * An edit of a field in the Canary drops its entry in `users` if both were equal, because the user
+ * may have changed the Service too. Any other entry stays, so that a revert repairs the Service.
  * If the Canary moves to another port, the user's port keeps leading to the same port of the pods.
  * Version 0.15 wrote `was` in place of `set` and `users`. It may be outdated, and is ignored.
  */

@@ -1,4 +1,10 @@
-/* Find out whether a replay misses its incident because rate() loses first errors, and say so. */
+/*
+ * Find out whether a replay misses its incident because rate() loses first errors, and say so.
+ *
+ * The loss grows with the number of series over which a pod spreads its errors. That number comes
+ * from the series that began from four hours before FROM to one hour after it, and from the
+ * replayed version's pods if they are among them. Without such series, it is one.
+ */
 #include <math.h>
 
 #include "adapters/base/json_build.h"
