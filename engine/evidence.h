@@ -43,7 +43,7 @@ bool evidence_is_worse_than_earlier(const struct metric_spec *m, const struct ju
 double evidence_disaster_percent(const struct judge_spec *judge);
 bool evidence_is_disaster(const struct metric_spec *m, const struct answer *a);
 
-/* Is the value too high, while the check still gathers requests? */
+/* Is the value too high, but of too few requests to tell? */
 bool evidence_may_be_certain(const struct metric_spec *m, const struct answer *a);
 /*
  * The best case for a latency check that still lacks requests. If all missing requests are fast,
@@ -53,7 +53,7 @@ bool evidence_may_be_certain(const struct metric_spec *m, const struct answer *a
  */
 double evidence_best_quantile(const struct judge_spec *judge, double quantile, uint64_t requests);
 
-/* ---- silence: an empty result, or a request count that has stopped growing ---- */
+/* ---- silence: an empty result ---- */
 
 /*
  * "Surprise" is -ln of the probability that a healthy version is silent for so long. The limit is

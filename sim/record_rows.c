@@ -12,16 +12,21 @@ bool alert_is_sent(const struct spec *spec, const struct note *note)
     return wanted;
 }
 
+/* Does this Event say that a metric has no verdict yet? */
+static bool is_undecided(unsigned id)
+{
+    return id == EVENT_M_WAIT || id == EVENT_M_UNCOMPARED || id == EVENT_M_WARMING_UP ||
+           id == EVENT_M_RECOVERS || id == EVENT_M_OUTAGE;
+}
+
 /* Does this Event say how the check of one metric has ended? */
 static bool is_metric_verdict(unsigned id)
 {
     const bool failed = (id >= EVENT_M_RATE_LOW && id <= EVENT_M_KNATIVE) ||
                         id == EVENT_M_NOT_FINITE || id == EVENT_M_JUDGED;
     const bool only_observed = id >= EVENT_M_OBSERVED && id <= EVENT_M_OBSERVED_FEW;
-    const bool undecided = id == EVENT_M_WAIT || id == EVENT_M_QUIET || id == EVENT_M_UNCOMPARED ||
-                           id == EVENT_M_WARMING_UP || id == EVENT_M_RECOVERS;
 
-    return failed || only_observed || undecided;
+    return failed || only_observed || is_undecided(id) || id == EVENT_M_QUIET;
 }
 
 static const struct note *verdict_note(const struct step *step, uint16_t index)
@@ -64,9 +69,7 @@ static void check_verdict(struct check_row *c, const struct answer *answer, cons
         c->verdict = VERDICT_ERROR;
     else if (note && note->id != EVENT_M_WAIT)
         c->verdict = VERDICT_FAIL;
-    if (note && (note->id == EVENT_M_WAIT || note->id == EVENT_M_OBSERVED_FEW ||
-                 note->id == EVENT_M_UNCOMPARED || note->id == EVENT_M_WARMING_UP ||
-                 note->id == EVENT_M_RECOVERS))
+    if (note && (is_undecided(note->id) || note->id == EVENT_M_OBSERVED_FEW))
         c->verdict = VERDICT_WAIT;
     if (answer->is_pending && !note && c->verdict != VERDICT_ERROR)
         c->verdict = VERDICT_WAIT;

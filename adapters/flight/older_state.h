@@ -25,5 +25,7 @@ bool older_state_lacks_steps(const char *text);
 bool older_state_counts_due(const char *text);
 /* Take the members that no longer exist out of `state`, and put what they meant into `r`. */
 void older_state_upgrade(cJSON *state, struct rollout *r);
+/* Remove the members that an answer no longer has. */
+void older_answer_upgrade(cJSON *answer);
 
 #endif

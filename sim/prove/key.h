@@ -29,7 +29,7 @@ static inline int32_t count_get(const struct prove_state *s, enum count_kind kin
                    ? s->rollout.failed_unsaved
                    : s->world.stored.failed_checks;
     if (kind == TALLY_GATHERED)
-        return s->rollout.release.memory.gather_checks;
+        return 0;
     return kind == TALLY_UNREAD ? s->rollout.release.memory.unread_checks
                                 : s->rollout.release.unjudged;
 }
@@ -42,11 +42,6 @@ static inline int32_t count_folded(int32_t count, struct count_range range, int3
 static inline void unread_fold(struct release_memory *m, struct count_range range, int32_t value)
 {
     m->unread_checks = (uint16_t)count_folded(m->unread_checks, range, value);
-}
-
-static inline void gathered_fold(struct release_memory *m, struct count_range range, int32_t value)
-{
-    m->gather_checks = (uint16_t)count_folded(m->gather_checks, range, value);
 }
 
 /* Set the counter and its stored copy to `value`, each only if it is within `range`. */
@@ -62,10 +57,7 @@ static inline void count_fold(struct prove_state *s, enum count_kind kind, struc
     } else if (kind == TALLY_UNREAD) {
         unread_fold(&r->release.memory, range, value);
         unread_fold(&s->world.memory, range, value);
-    } else if (kind == TALLY_GATHERED) {
-        gathered_fold(&r->release.memory, range, value);
-        gathered_fold(&s->world.memory, range, value);
-    } else {
+    } else if (kind == TALLY_UNJUDGED) {
         r->release.unjudged = (uint16_t)count_folded(r->release.unjudged, range, value);
         r->unjudged_kept = (uint16_t)count_folded(r->unjudged_kept, range, value);
     }

@@ -61,6 +61,7 @@ static const struct meaning meanings[EVENT_COUNT] = {
     [EVENT_M_HELD] = {HOLDER_METRIC, "its metrics cannot be read"},
     [EVENT_M_WAIT] = {HOLDER_METRIC, "%m waits for more requests"},
     [EVENT_M_RECOVERS] = {HOLDER_METRIC, "%m waits for a whole good window after a failed check"},
+    [EVENT_M_OUTAGE] = {HOLDER_METRIC, "%m is out of bounds for both versions"},
     [EVENT_RB_GROUP] = {HOLDER_GROUP, "%e failed"},
     [EVENT_CRASHED] = {HOLDER_PODS, "a pod of the new version has failed: %e"},
     [EVENT_WINDOW_NONE] = {HOLDER_PERSON, "it fits none of its windows"},

@@ -1,0 +1,24 @@
+/*
+ * engine/request_waits.h — how much the waits of engine/counted.h can delay a release.
+ *
+ * Whatever prints a worst case or chooses a timeout takes it from here.
+ */
+#ifndef COALMINE_ENGINE_REQUEST_WAITS_H
+#define COALMINE_ENGINE_REQUEST_WAITS_H
+
+#include "engine/spec.h"
+
+struct request_waits {
+    ms_t ms;       /* a whole number of intervals, or MS_NEVER */
+    int64_t count; /* how many times it waits. A slow webhook can prolong each time by a tick. */
+};
+
+/*
+ * The longest that a release with so many failed checks can wait for values and requests, beyond
+ * pace_release_ms() and one interval for each failed or forgiven check. Pass analysis.threshold for
+ * the worst case. The clock ends these waits. Ticks that count against the progress deadline, and
+ * the wait for a late store (engine/store_wait.h), come on top.
+ */
+struct request_waits request_waits_longest(const struct spec *spec, int32_t failed_checks);
+
+#endif
