@@ -18,13 +18,11 @@ static int64_t deadline_s(const cJSON *deployment)
 
 /*
  * Can the operator write the Deployment's condition Progressing? Kubernetes would undo the write at
- * once if the Deployment is paused, or has no replicas or no progress deadline.
+ * once if the Deployment has no replicas or no progress deadline.
  */
 static bool can_be_written(const cJSON *deployment)
 {
-    return replicas_of(deployment) > 0 &&
-           !json_bool(json_get(deployment, "spec"), "paused", false) &&
-           deadline_s(deployment) < INT32_MAX;
+    return replicas_of(deployment) > 0 && deadline_s(deployment) < INT32_MAX;
 }
 
 static const cJSON *progressing(const cJSON *deployment)
@@ -75,10 +73,13 @@ int64_t progress_plan_renew(const cJSON *deployment, int64_t now_ms, struct obje
     const cJSON *c = progressing(deployment);
     const int64_t every_ms = deadline_s(deployment) > 6 ? deadline_s(deployment) * 1000 / 3 : 2000;
     const int64_t left_ms = json_time(c, "lastUpdateTime") + every_ms - now_ms;
+    const bool has_failed = strcmp(json_text(c, "status"), "False") == 0;
+    const bool is_paused = json_bool(json_get(deployment, "spec"), "paused", false);
 
-    if (!can_be_written(deployment))
+    /* Kubernetes keeps only a failure in a paused Deployment, and lets no deadline run there. */
+    if (!can_be_written(deployment) || (is_paused && !has_failed))
         return 0;
-    if (left_ms > 0 && strcmp(json_text(c, "status"), "False") != 0)
+    if (left_ms > 0 && !has_failed)
         return left_ms;
     plan_condition(deployment, now_ms, false,
                    build_str("Coalmine has no verdict on this version yet."), plan);
@@ -88,10 +89,13 @@ int64_t progress_plan_renew(const cJSON *deployment, int64_t now_ms, struct obje
 void progress_plan_verdict(const cJSON *deployment, int64_t now_ms, const char *why,
                            struct object_plan *plan)
 {
+    cJSON *message = build_strf(VERDICT " this version: %s", why);
+
     if (can_be_written(deployment) &&
-        strncmp(json_text(progressing(deployment), "message"), VERDICT, strlen(VERDICT)) != 0)
-        plan_condition(deployment, now_ms, true, build_strf(VERDICT " this version: %s", why),
-                       plan);
+        !json_equal(json_get(progressing(deployment), "message"), message))
+        plan_condition(deployment, now_ms, true, message, plan);
+    else
+        json_free(message);
 }
 
 void progress_plan_left(const cJSON *deployment, struct object_plan *plan)
