@@ -46,7 +46,10 @@ bool fleet_lacks_partner(const struct stage *s, const struct watched *w)
     return false;
 }
 
-/* A person may release one member alone, and so may the repair of a primary. */
+/*
+ * A person may release one member alone, and so may the repair of a primary. Without its guard,
+ * Kubernetes rolls out an in-place member.
+ */
 void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
 {
     bool promoted = w->seen.revision[SIDE_PRIMARY] &&
@@ -60,7 +63,7 @@ void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
     if (is_analysing(&w->seen) && strcmp(now->phase, "Failed") == 0)
         tie_to_partners(s, w);
     if (promoted && !release_has(s, COMMANDS | PROMOTES) && !is_repaired &&
-        !may_be_quick_revert(w, &a))
+        !may_be_quick_revert(w, &a) && !in_place_was_let_through(w, stage_workload(s, w->target)))
         judge_ties(s, w);
     if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0)
         w->progress.withdrawn =

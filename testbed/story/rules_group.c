@@ -1,6 +1,41 @@
 /* A group promotes only what was checked together, and a member that waits repeats nothing. */
 #include "testbed/story/rules_parts.h"
 
+bool group_has_failure(const struct stage *s, const struct watched *w)
+{
+    for (const struct watched *o = s->watched; o < s->watched + s->watched_count; o++) {
+        if (o != w && !is_partner(s, w, o))
+            continue;
+
+        const struct release_memory memory = memory_read(stage_canary(s, o->name));
+
+        if (fails_group(&memory) ||
+            (o != w && (strcmp(o->seen.phase, "Failed") == 0 || o->in_place.leaving_pods.now > 0)))
+            return true;
+    }
+    return false;
+}
+
+bool group_has_rejected_deploy(const struct stage *s, const struct watched *w)
+{
+    for (const struct watched *o = s->watched; o < s->watched + s->watched_count; o++) {
+        if (is_partner(s, w, o) && o->seen.there && !o->seen.alike && in_place_stays_rejected(o) &&
+            w->in_place.pushed_ms < o->progress.under_way_ms &&
+            !memory_read(stage_canary(s, o->name)).taken_back)
+            return true;
+    }
+    return false;
+}
+
+bool member_lacks_replicas(const struct stage *s, const struct watched *w)
+{
+    const struct in_place_facts *f = &w->in_place;
+
+    return w->is_in_place && *f->stable_hash &&
+           (f->replicas.now == 0 ||
+            (f->without_replicas_ms > 0 && stage_now(s) < f->without_replicas_ms + TICK_MS));
+}
+
 /* Has this member a revision that was pushed in time for the other's release, and lacks checks? */
 static bool is_left_out(const struct stage *s, const struct watched *w, struct watched *other)
 {
@@ -15,6 +50,7 @@ static bool is_left_out(const struct stage *s, const struct watched *w, struct w
          w->progress.withdrawn))
         return false;
     return other->seen.there && !other->seen.alike && !primary_is_unused(other) &&
+           !member_lacks_replicas(s, other) &&
            other->pushed_ms < w->progress.began_ms + TICK_MS && a.metrics && !a.skips &&
            !may_be_quick_revert(other, &a) && !other->checked[i].vouched &&
            other->checked[i].good == 0;

@@ -206,6 +206,8 @@ static void look(const struct stage *s, struct watched *w, const struct owned_se
     f->was_opened |= f->is_open && *f->stable_hash && !w->written.gone;
     f->stands_still = f->is_open || o->replicas == 0 ||
                       json_bool(json_get(o->deployment, "spec"), "paused", false);
+    if (f->replicas.now == 0 && *f->stable_hash)
+        f->without_replicas_ms = stage_now(s);
     if (!*f->stable_hash)
         f->replicas = (struct recent){o->replicas, o->replicas, o->replicas, LONG_AGO};
     note(s, &f->replicas, o->replicas);

@@ -26,6 +26,7 @@ enum in_place_lapse {
     LAPSE_TOO_FEW_PODS,
     LAPSE_NO_VERDICT,
     LAPSE_EARLY_VERDICT,
+    LAPSE_GROUP_VERDICT,
     LAPSE_NO_SUCCESS,
     LAPSE_WRONG_SERVICE,
     LAPSE_COUNT
@@ -39,6 +40,8 @@ struct in_place_facts {
     bool was_opened;   /* since it was first held */
     bool stands_still; /* it is open, paused, or has no replicas */
     bool awaits_first_pod;
+    bool waits_at_rest;    /* a deploy tool waits for a version whose release has not begun */
+    ms_t without_replicas_ms; /* when it was last seen to have none */
     char kept_version[24]; /* it must not roll out when the Canary goes; "" = none */
     ms_t judged_ms;        /* when the newest version was last on trial without an objection */
     bool may_be_kept;      /* the status, a person or a gate has spoken against some version */

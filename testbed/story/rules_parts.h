@@ -145,6 +145,12 @@ bool is_progressing(const struct seen *seen);
 bool is_analysing(const struct seen *seen); /* that, and the sides run different versions */
 bool is_promoting(const struct seen *seen);
 const char *group_of(const struct stage *s, const struct watched *w);
+/* Has another member of its group failed or begun to leave, or is the group still going back? */
+bool group_has_failure(const struct stage *s, const struct watched *w);
+/* Has a member failed by itself after the deploy of `w`, and does it still have that version? */
+bool group_has_rejected_deploy(const struct stage *s, const struct watched *w);
+/* Is it an in-place member that has no replicas, or has had none until a moment ago? */
+bool member_lacks_replicas(const struct stage *s, const struct watched *w);
 /* Is `other` another member of the group of `w`? */
 bool is_partner(const struct stage *s, const struct watched *w, const struct watched *other);
 /* The place of this revision in w->checked; it gets one if it has none. */

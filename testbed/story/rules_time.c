@@ -232,7 +232,8 @@ static bool is_ahead(const struct stage *s, const struct watched *w, const struc
         int64_t share = weight_reached(s, other);
         struct story_asked b;
 
-        if (!is_partner(s, w, other) || !is_analysing(&other->seen))
+        if (!is_partner(s, w, other) || !is_analysing(&other->seen) ||
+            member_lacks_replicas(s, other))
             continue;
         b = asked_by(s, other);
         if (b.step > 0 && share + b.step <= b.weight_max &&

@@ -97,7 +97,7 @@ refuses '/threshold: 3/a\    sessionAffinity: {cookieName: a}' sessionAffinity
 refuses '/threshold: 3/a\    stepWeightPromotion: 20' stepWeightPromotion
 refuses 's/10, 50/10, 100/' 'a step of 100'
 refuses '/in-place/a\    coalmine.dev/watch: 5m' watch
-refuses '/in-place/a\    coalmine.dev/group: shop' group
+edit '/in-place/a\    coalmine.dev/group: shop' && run 0 check canary.yaml
 edit '/in-place/a\    coalmine.dev/replicas: "4"' && run 1 check canary.yaml && says '^canary.yaml:8:.*error' 'hint: .*set spec.replicas'
 refuses "s/name: web}/name: w$(printf %046d 0)}/" 'more than 46 characters'
 edit "s/name: web}/name: w$(printf %045d 0)}/" && run 0 check canary.yaml

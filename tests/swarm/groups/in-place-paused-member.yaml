@@ -1,0 +1,63 @@
+# The long interval shows that no regular tick is needed.
+life: v1
+title: the group waits for a paused member, which reports the abort and sees its revert
+world: {startup: 20s}
+timeline:
+  - {at: 3m, canary: cart, command: pause}
+  - {at: 5m, canary: web, deploy: v2}
+  - {at: 5m, canary: cart, deploy: v2}
+  - {at: 12m, canary: web, command: abort}
+  - {at: 14m, canary: web, deploy: v1}
+  - {at: 14m, canary: cart, deploy: v1}
+  - {at: 850s, canary: web, deploy: fix}
+until: 20m
+expect:
+  canaries:
+    web:
+      promoted: fix
+      states: [{at: 719s, promoted: v1, statusWeight: {below: 26}}, {at: 13m, rollout: failed}, {at: 880s, rollout: waiting}]
+    cart: {promoted: v1, rollout: done, states: [{at: 719s, rollout: waiting}, {at: 13m, rollout: failed}]}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 4
+  selector: {matchLabels: {app: web}}
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: "web:v1"}]}}
+--- {apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+---
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: web, annotations: {coalmine.dev/in-place: 'true', coalmine.dev/group: shop}}
+spec:
+  provider: kubernetes
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+  service: {port: 80}
+  analysis:
+    interval: 1m
+    threshold: 2
+    stepWeights: [25, 50]
+    metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: cart}
+spec:
+  replicas: 4
+  selector: {matchLabels: {app: cart}}
+  template: {metadata: {labels: {app: cart}}, spec: {containers: [{name: c, image: "cart:v1"}]}}
+--- {apiVersion: v1, kind: Service, metadata: {name: cart}, spec: {selector: {app: cart}, ports: [{port: 80}]}}
+---
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: cart, annotations: {coalmine.dev/in-place: 'true', coalmine.dev/group: shop}}
+spec:
+  provider: kubernetes
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: cart}
+  service: {port: 80}
+  analysis:
+    interval: 10m
+    threshold: 2
+    stepWeights: [25, 50]
+    metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
