@@ -440,7 +440,7 @@ enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum chec
     uint32_t mark = 0;
 
     if (digit != DIGIT_OUT && digit != DIGIT_FEW_BAD)
-        return case_window_is_too_short(c, m) ? FAILED_SHORT_WINDOW : FAILED_WITHOUT_REQUESTS;
+        return case_is_always_empty(c, m) ? FAILED_SHORT_WINDOW : FAILED_WITHOUT_REQUESTS;
     while (latency && mark + 1 < c->bucket_count &&
            (mark == 0 || c->bounds[mark] <= metric_bound_ms(m)))
         mark++;

@@ -65,6 +65,7 @@ START_TEST(walking_the_table_is_stepping_the_engine)
     struct fixture f;
     struct policy p;
 
+    uses_rate = true; /* the table has no clock and no counts */
     fixture_read(&f, pages[_i]);
     f.options.outages = true;
     ck_assert_int_eq(policy_make(&p, &f.canary.spec, &f.options), 0);
@@ -133,6 +134,7 @@ START_TEST(a_judge_asked_outside_the_engine_says_the_same)
     struct fixture f;
     struct policy p;
 
+    uses_rate = true;
     fixture_read(&f, "scenarios/judges/anytime.yaml");
     ck_assert_int_eq(policy_make(&p, &f.canary.spec, &f.options), 0);
     for (int path = 0; path < 300; path++) {
@@ -245,8 +247,8 @@ START_TEST(the_exact_sum_contains_the_closed_form)
     play("docs/whatif/istio.yaml", m, 100, &t, &e);
     empty_windows_fail = false;
     ck_assert(e.rollback > 0.999999 && t.rolled_back == 100);
-    ck_assert_uint_eq(whatif_quantile(t.back, t.ticks_max, 0.5), 7);
-    ck_assert_uint_eq(whatif_quantile(t.detection, t.ticks_max, 0.5), 6);
+    ck_assert_uint_eq(whatif_quantile(t.back, t.ticks_max, 0.5), 6);
+    ck_assert_uint_eq(whatif_quantile(t.detection, t.ticks_max, 0.5), 5);
     whatif_tally_release(&t);
     /* A metric server that is out for every tenth check holds releases, and ends none. */
     m = traffic(1000, 0);
@@ -312,7 +314,7 @@ START_TEST(other_arrivals_and_faults_follow_their_formulas)
     same.version.onset_errors = 0.5;
     play("docs/whatif/gloo.yaml", same, runs, &b, &e);
     ck_assert_uint_eq(b.rolled_back, runs);
-    ck_assert(whatif_quantile(b.back, b.ticks_max, 0.0001) >= 12);
+    ck_assert(whatif_quantile(b.back, b.ticks_max, 0.0001) >= 11);
     whatif_tally_release(&b);
     whatif_tally_release(&a);
     ck_assert(fabs(model_errors(&same, 30, 0, 0) - 0.5) < 1e-12 &&

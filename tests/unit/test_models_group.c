@@ -66,7 +66,8 @@ static void simulate(const struct canary_text *members, int count, ms_t clock_ms
     struct sim *sim = sim_new();
     struct diags diags;
 
-    strbuf_adds(&text, "limit: 400h\ncanary:\n");
+    /* The values are scripted, and without counts the table alone remembers bad checks. */
+    strbuf_adds(&text, "comply: [counted-requests]\nlimit: 400h\ncanary:\n");
     for (int i = 0; i < count; i++)
         add_member(&text, i, &members[i]);
     strbuf_adds(&text, "canaries:\n");
@@ -126,7 +127,7 @@ static const struct canary_text policies[] = {
     {"", "interval: 1m, threshold: 3, mirror: true, " STEPS},
     {"", "interval: 1m, threshold: 3, iterations: 3"},
     {"", "interval: 1m, threshold: 3, iterations: 4, match: [{headers: {x: {exact: y}}}]"},
-    {"coalmine.dev/rollback: at-once", "interval: 1m, threshold: 2, " STEPS},
+    {"coalmine.dev/rollback: next-tick", "interval: 1m, threshold: 2, " STEPS},
     {"coalmine.dev/watch: 2m", "interval: 1m, threshold: 3, " STEPS},
     {"coalmine.dev/step-lengths: 20=3m", "interval: 1m, threshold: 3, " STEPS},
     {"coalmine.dev/judge.request-success-rate: consecutive k=2",
