@@ -41,7 +41,7 @@ size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     const struct budget *budget, const struct backtest *today,
                     struct audit_change *ret_changes);
 /*
- * List up to `room` changes that make checks wait for enough requests, with steps that fit the
+ * List up to `room` changes that add `gather`, with as many requests as come within the
  * budget's time (gathering.c). Returns their number.
  */
 size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec,

@@ -1,11 +1,13 @@
 /*
- * Advice for a quiet service: let each check gather requests. The number, the wait and the steps
- * depend on each other, so they make one change.
+ * Advice for a quiet service: let the last check wait longer for requests, with `gather`. The
+ * number, the wait and the threshold depend on each other, so they make one change.
  */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "adapters/manifest/annotations.h"
+#include "engine/counted.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
@@ -13,10 +15,9 @@
 #include "tools/init/objects/objects.h"
 
 enum {
-    GATHER_MOST = 100, /* a minimum of 99 % then forgives one error */
+    GATHER_MOST = ENOUGH_USUAL,
     GATHER_UNIT = 5,
     THRESHOLD_LEAST = 2, /* one failed check must not end a release */
-    STEPS_LEAST = 2,     /* nor one passed check promote it */
     TICKS_BESIDE_CHECKS = 3,
 };
 
@@ -68,34 +69,47 @@ static double canary_rps(const struct fitting *f, int32_t weight)
            m->arrivals.load_rps;
 }
 
-/*
- * Return how many requests each check can gather within the budget's time, up to GATHER_MOST. A
- * tenth of the time is reserved for chance and for failed checks.
- */
-static int most_requests(const struct fitting *f, const struct spec *steps)
+/* Count the requests that the new version gets in `length_s`, of which its last step has the rest. */
+static double requests_within(const struct fitting *f, double length_s)
 {
-    const double interval_s = (double)steps->analysis.interval_ms / 1000;
-    double left_s = f->budget->duration_s - (double)TICKS_BESIDE_CHECKS * interval_s, each_s = 0,
-           requests;
+    const double interval_s = (double)f->spec->analysis.interval_ms / 1000;
+    double requests = 0;
 
-    for (int32_t before = 0, weight; (weight = pace_next_weight(steps, before)) > before;
-         before = weight) {
-        each_s += pace_step_checks(steps, weight) / canary_rps(f, weight);
-        left_s -= pace_step_checks(steps, weight) * interval_s / 2;
+    for (int32_t weight = pace_next_weight(f->spec, 0);; weight = pace_next_weight(f->spec, weight)) {
+        const int32_t checks = pace_step_checks(f->spec, weight);
+
+        if (counted_is_last(f->spec, weight, checks, false) || checks * interval_s >= length_s)
+            return requests + length_s * canary_rps(f, weight);
+        requests += checks * interval_s * canary_rps(f, weight);
+        length_s -= checks * interval_s;
     }
-    requests = left_s > 0 ? 0.9 * left_s / each_s : 0;
-    return requests < (double)GATHER_MOST ? (int)requests : GATHER_MOST;
 }
 
 /*
- * Choose a max-wait in whole hours, up to 24. It is long enough to gather `requests` in the first
- * step with a quarter of a quiet hour's traffic.
+ * Return the largest `gather` whose requests come within the budget's time, up to GATHER_MOST. A
+ * tenth of the time is reserved for chance and for failed checks.
  */
-static ms_t max_wait_ms(const struct fitting *f, const struct spec *steps, int requests)
+static int most_requests(const struct fitting *f)
 {
-    const double hours = 4 * requests / canary_rps(f, pace_next_weight(steps, 0)) / 3600;
+    const struct metric_spec gathers_one = {.judge = {.enough = 1, .max_wait_ms = HOUR_MS}};
+    const double interval_s = (double)f->spec->analysis.interval_ms / 1000;
+    const double left_s = f->budget->duration_s - (double)TICKS_BESIDE_CHECKS * interval_s;
+    const double requests = left_s > 0 ? requests_within(f, 0.9 * left_s) : 0;
 
-    return HOUR_MS * (hours < 23 ? (ms_t)hours + 1 : 24);
+    return (int)fmin(requests / (double)counted_wanted(f->spec, &gathers_one, false), GATHER_MOST);
+}
+
+/*
+ * Choose a max-wait in whole hours, up to 24. It is long enough for `requests`, without which the
+ * release is rolled back, even with a quarter of a quiet hour's traffic.
+ */
+static ms_t max_wait_ms(const struct fitting *f, int requests)
+{
+    ms_t hours = 1;
+
+    while (hours < 24 && requests_within(f, 3600 * (double)hours) < 4 * requests)
+        hours++;
+    return hours * HOUR_MS;
 }
 
 /* ---- the change ---- */
@@ -148,16 +162,15 @@ static void offer_with_thresholds(struct fitting *f, const struct audit_change *
     }
 }
 
-static void offer_requests(struct fitting *f, const struct spec *steps, int requests,
-                           struct audit_change c)
+static void offer_requests(struct fitting *f, int requests)
 {
     struct arena *arena = f->setup->arena;
     const char *words = arena_printf(arena, "gather=%d max-wait=%s", requests,
-                                     duration_text(max_wait_ms(f, steps, requests)).text);
+                                     duration_text(max_wait_ms(f, requests)).text);
+    struct audit_change c = {.annotations = ""};
 
     if (requests == 0 || arena_failed(arena))
         return;
-    c.annotations = "";
     for (uint32_t i = 0; i < f->spec->analysis.metric_count; i++) {
         const char *path = arena_printf(arena, "judge.%s", f->spec->analysis.metrics[i].name);
         const char *judge = path && f->gathers[i] ? judge_with(f->setup, path, words) : NULL;
@@ -168,58 +181,14 @@ static void offer_requests(struct fitting *f, const struct spec *steps, int requ
         c.annotations =
             arena_printf(arena, "%s" ANNOTATION_PREFIX "%s: %s\n", c.annotations, path, judge);
     }
-    c.text = arena_printf(arena, "wait for %d requests per check%s", requests, c.text);
+    c.text = arena_printf(arena, "wait for %d requests per check", requests);
     offer_with_thresholds(f, &c);
 }
 
 /*
- * Offer the change `c` twice: each check gathers either the most requests that time allows, or two
- * thirds of them. More is not always better: a bound may allow no more errors in 90 requests than
- * in 60, although more occur. `c` sets the Canary's steps to those of `steps`; its text is empty or
- * begins with a comma.
- */
-static void offer_with(struct fitting *f, const struct spec *steps, struct audit_change c)
-{
-    const int units = most_requests(f, steps) / GATHER_UNIT;
-
-    offer_requests(f, steps, units * 2 / 3 * GATHER_UNIT, c);
-    offer_requests(f, steps, units * GATHER_UNIT, c);
-}
-
-/*
- * Offer a change that makes each check wait for enough requests and cuts the release to two steps,
- * because small steps wait the longest. The highest weight stays.
- */
-static void offer_with_two_steps(struct fitting *f)
-{
-    struct arena *arena = f->setup->arena;
-    const int32_t last = pace_last_weight(f->spec);
-    struct spec steps = *f->spec;
-    struct analysis_spec *a = &steps.analysis;
-    struct audit_change c = {0};
-    int32_t weights[STEPS_LEAST] = {last / STEPS_LEAST, last};
-
-    if (steps.step_length_count > 0 || weights[0] <= pace_next_weight(f->spec, 0))
-        return;
-    if (a->step_weight > 0 && last == spec_max_weight(f->spec) && last % STEPS_LEAST == 0) {
-        add_field(&c, "analysis.stepWeight", arena_printf(arena, "%d", (int)weights[0]));
-        c.text = arena_printf(arena, ", stepWeight: %d → %d", (int)a->step_weight, (int)weights[0]);
-    } else {
-        const char *list = arena_printf(arena, "[%d, %d]", (int)weights[0], (int)last);
-
-        add_field(&c, "analysis.stepWeights", list);
-        c.text = list ? arena_printf(arena, ", stepWeights: %s", list) : NULL;
-    }
-    a->step_weight = 0;
-    a->step_weights = weights;
-    a->step_weight_count = STEPS_LEAST;
-    offer_with(f, &steps, c);
-}
-
-/*
  * Mark the metrics that can wait for enough requests (`gather`), and return whether one of them
- * gets too few in the first step. Returns false if a simulated metric cannot wait, because its
- * short window would be evaluated throughout each wait.
+ * gets too few in the first step. Returns false if a simulated metric cannot wait, because the
+ * progress deadline would end the release when its window stays empty.
  */
 static bool choose_metrics(struct fitting *f)
 {
@@ -248,6 +217,7 @@ size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec
 {
     struct fitting f = {
         .setup = s, .spec = spec, .budget = budget, .changes = ret_changes, .room = room};
+    int units;
 
     if (whatif_is_for_flagger(&s->source) || !pace_has_weights(spec) ||
         pace_next_weight(spec, 0) <= 0 || spec->analysis.metric_count > POLICY_METRICS_MAX)
@@ -256,7 +226,9 @@ size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec
     f.rps = hourly_rps(s->plan.model.history, spec->calendar ? 0.4 : 0.1);
     if (!choose_metrics(&f))
         return 0;
-    offer_with(&f, spec, (struct audit_change){.text = ""});
-    offer_with_two_steps(&f);
+    /* More is not always better: a bound may allow no more errors in 90 requests than in 60. */
+    units = most_requests(&f) / GATHER_UNIT;
+    offer_requests(&f, units * 2 / 3 * GATHER_UNIT);
+    offer_requests(&f, units * GATHER_UNIT);
     return arena_failed(s->arena) ? 0 : f.count;
 }
