@@ -8,6 +8,7 @@
 #include "adapters/metrics/queries/builtin.h"
 #include "engine/counted.h"
 #include "engine/judge.h"
+#include "engine/judge.h"
 #include "tools/prove/policy.h"
 #include "tools/whatif/usual.h"
 
@@ -243,10 +244,19 @@ const struct metric_spec *metrics_find_removed(const struct whatif_setup *before
     return NULL;
 }
 
+bool metrics_drop_gather(const struct metric_spec *was, const struct metric_spec *is)
+{
+    return judge_gathers(&was->judge) && is && judge_counts(&is->judge) && !judge_gathers(&is->judge);
+}
+
 bool metrics_replace_gather(const struct whatif_setup *before, const struct whatif_setup *after)
 {
-    return spec_gather_checks(&before->source.canary.spec) > 0 &&
-           counted_is_used(&after->source.canary.spec);
+    const struct analysis_spec *was = analysis_of(before);
+
+    for (uint32_t i = 0; i < was->metric_count; i++)
+        if (metrics_drop_gather(&was->metrics[i], metrics_counterpart(before, i, after)))
+            return true;
+    return false;
 }
 
 static bool has_same_test(const struct judge_spec *a, const struct judge_spec *b)

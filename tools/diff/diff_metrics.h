@@ -52,7 +52,9 @@ const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *bef
  */
 const struct metric_spec *metrics_find_changed_query(const struct whatif_setup *before,
                                                      const struct whatif_setup *after);
-/* Check whether the edit removes `gather`, so that the rules of engine/counted.h take its place. */
+/* Check whether a metric loses `gather`, and so gets the default numbers. `is` may be NULL. */
+bool metrics_drop_gather(const struct metric_spec *was, const struct metric_spec *is);
+/* Check whether the edit does that to any metric. */
 bool metrics_replace_gather(const struct whatif_setup *before, const struct whatif_setup *after);
 
 #endif

@@ -5,7 +5,6 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/words.h"
-#include "adapters/manifest/counted_metrics.h"
 #include "tools/diff/diff_metrics.h"
 #include "tools/diff/diff_pair.h"
 #include "tools/prove/policy.h"
@@ -46,6 +45,7 @@ static void drop_removed_load(struct arena *arena, struct spec *was, const struc
  * Give each metric of `was` whose units have changed its new bounds, because the prover would
  * compare the bare numbers. The changed query still keeps the claim from being proved. Leave out
  * the undefined metrics that the edit repairs or removes: failing every release was no protection.
+ * Drop a `gather` that the edit drops, because the simulation shows whether the traffic suffices.
  */
 static void match_metrics(const struct diff_pair *p, struct analysis_spec *was)
 {
@@ -61,34 +61,16 @@ static void match_metrics(const struct diff_pair *p, struct analysis_spec *was)
             m.has_range = true;
             metric_bounds(is, &m.range);
         }
+        if (metrics_drop_gather(&m, is)) {
+            m.judge.min_samples = is->judge.min_samples;
+            m.judge.enough = is->judge.enough;
+            m.judge.max_wait_ms = 0;
+        }
         if (!metrics_is_undefined(&m) || (is && metrics_is_undefined(is)))
             metrics[count++] = m;
     }
     was->metrics = metrics;
     was->metric_count = count;
-}
-
-/*
- * Take `gather` from the old policy if the new one has the default rules in its place. Those take
- * steps on few requests by design, so the simulation shows whether the traffic is enough for them.
- */
-static void drop_replaced_gather(const struct diff_pair *p, struct spec *was)
-{
-    const uint32_t count = was->analysis.metric_count;
-    struct metric_spec *metrics;
-
-    if (!metrics_replace_gather(&p->a.setup, &p->b.setup))
-        return;
-    metrics = or_abort(arena_alloc(p->b.setup.arena, count * sizeof *metrics));
-    for (uint32_t i = 0; i < count; i++) {
-        metrics[i] = was->analysis.metrics[i];
-        if (metrics[i].judge.max_wait_ms > 0) {
-            metrics[i].judge.min_samples = 0;
-            metrics[i].judge.max_wait_ms = 0;
-        }
-    }
-    was->analysis.metrics = metrics;
-    counted_metrics_choose(was);
 }
 
 /*
@@ -127,7 +109,6 @@ void exposure_compare(const struct diff_pair *p, struct exposure_side before,
     was.pods = is.pods;
     drop_removed_load(p->b.setup.arena, &was, &is);
     match_metrics(p, &was.analysis);
-    drop_replaced_gather(p, &was);
     if (p->has_repair)
         observe_same_metrics(p, &is.analysis);
     canaries_compare(&new_canary, &old_canary, &options, &v);
