@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `init --prometheus` writes `gather` only where the default verdict would do worse, and a refit keeps the Canary's choice.
+# `init --prometheus` writes `gather` only where the default verdict would miss its objective, and a refit keeps the Canary's choice.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/serve_past.sh
@@ -22,7 +22,7 @@ service() {
     }'
 }
 {
-    service busy 100 && service modest 10 && service small 2 && service quiet 0.1
+    service busy 100 && service modest 10 && service small 0.5 && service quiet 0.1
     service office 'hour >= 6 && hour < 20 ? 100 : 0.05'
     service seldom 100 30
     echo '# EOF'
@@ -40,11 +40,12 @@ gathers() { grep -q 'gather=' canary.yaml; }
 sweeps() { # CONDITION OPTION...
     "$coalmine" sweep canary.yaml app.yaml --runs 4000 -o json "${@:2}" | jq -e ".cells[0] | debug | $1"
 }
-without_gather() { sed -i -E 's/ gather=[0-9]+ max-wait=[0-9a-z]+//; /: threshold$/d; /A check waits/d' canary.yaml; }
+without_gather() { sed -i -E 's/ gather=[0-9]+ max-wait=[0-9a-z]+//; /: threshold$/d; /check waits/d' canary.yaml; }
+with_gather() { sed 's/threshold disaster/threshold gather=100 max-wait=10m disaster/' "$1"; }
 
-test_a_busy_service_keeps_the_default_and_sweep_confirms_the_summary() {
+test_a_service_that_is_not_quiet_keeps_the_default_and_sweep_confirms_the_summary() {
     local name rps percent minutes
-    for pair in busy:100 modest:10; do
+    for pair in busy:100 modest:10 small:0.5; do
         name=${pair%:*} rps=${pair#*:}
         init "$name"
         ! gathers || fail "$name gathers"
@@ -60,15 +61,26 @@ test_a_busy_service_keeps_the_default_and_sweep_confirms_the_summary() {
 }
 
 test_few_requests_by_day_or_by_night_need_gather() {
-    for name in small quiet office; do
+    for name in quiet office; do
         init $name
         gathers || fail "$name does not gather"
     done
 }
 
-test_written_out_queries_have_no_default_verdict_and_gather() {
-    init busy --queries
-    gathers
+test_the_summary_of_a_canary_with_gather_is_true() {
+    local percent minutes
+    init quiet
+    percent=$(sed -n 's/.*95% of the versions with \([0-9]*\)% errors.*/\1/p' "$err")
+    minutes=$(sed -n 's/.*usually takes \([0-9]*\)m.*/\1/p' "$err")
+    sweeps '.rollback.p >= 0.95' --rps 0.1 --errors "$percent.1%" --seed 2
+    sweeps ".rollback.p <= 0.02 and (.durationSeconds.median / 60 - $minutes | fabs) <= 1" --rps 0.1 --errors 0.1% --seed 2
+}
+
+test_written_out_queries_have_the_default_verdict_too() {
+    init small --queries
+    ! gathers || fail 'the queries gather'
+    sweeps '.rollback.p <= 0.02' --rps 0.5 --errors 0.1%
+    sweeps '.rollback.p >= 0.95' --rps 0.5 --errors 5.1%
 }
 
 test_a_count_needs_no_longer_window_for_rare_scrapes() {
@@ -77,9 +89,9 @@ test_a_count_needs_no_longer_window_for_rare_scrapes() {
     sweeps '.rollback.p <= 0.02' --rps 100 --errors 0.1% --scrape-interval 30s
 }
 
-test_a_refit_does_not_put_gather_back_and_diff_accepts_its_removal() {
+test_a_refit_adds_no_needless_gather_and_diff_accepts_its_removal() {
     init small
-    cp canary.yaml gathering.yaml && without_gather && cp canary.yaml plain.yaml
+    cp canary.yaml plain.yaml && with_gather plain.yaml >gathering.yaml
     init small plain.yaml
     ! gathers || fail 'the refit has added gather'
     does_not_say 'may get through; `coalmine audit`'
@@ -94,18 +106,18 @@ test_a_refit_says_if_the_default_is_too_weak() {
     says 'a version with 5% errors may get through'
 }
 
-test_a_refit_adds_a_share_of_4xx_only_if_a_window_has_enough_requests() {
+test_a_refit_adds_a_share_of_4xx_at_any_traffic() {
     for name in busy quiet; do
         init $name
         without_gather && sed '/name: request-4xx-rate/,+1d' canary.yaml >plain.yaml
         init $name plain.yaml
-        equals "$name $(grep -c 'name: request-4xx-rate' canary.yaml)" "$name $([ $name = busy ] && echo 1 || echo 0)"
+        equals "$name $(grep -c 'name: request-4xx-rate' canary.yaml)" "$name 1"
     done
 }
 
 test_a_refit_keeps_gather_on_a_busy_service() {
     init busy
-    sed 's/threshold disaster/threshold gather=100 max-wait=10m disaster/' canary.yaml >gathering.yaml
+    with_gather canary.yaml >gathering.yaml
     init busy gathering.yaml
     says 'request-success-rate: threshold gather=100'
     says 'request-4xx-rate: threshold gather=100'

@@ -1,13 +1,10 @@
 #include "tools/init/advice/release_time.h"
 
-#include <string.h>
-
 #include "adapters/base/json_build.h"
 #include "engine/duration.h"
 #include "engine/least.h"
+#include "engine/request_waits.h"
 #include "tools/init/policy/forecast.h"
-
-#define AMPLE_RPS 1e9 /* no check waits for more requests */
 
 /* Add a document to `files`, which has room for it. It goes into `ns`, unless that is NULL. */
 static void add_document(struct manifests *files, struct document doc, const char *ns)
@@ -18,18 +15,22 @@ static void add_document(struct manifests *files, struct document doc, const cha
         files->count++;
 }
 
-/* Collect the objects of `yaml`, and the user's objects on which the Canary's pods depend. */
-static struct manifests files_of(const struct app *app, struct arena *arena, const char *yaml)
+/* Collect the objects that `init` writes, and the user's objects on which the Canary's pods depend. */
+static struct manifests files_of(const struct app *app, struct arena *arena)
 {
     const struct object *own[] = {app->deployment, app->autoscaler, app->service};
     const size_t own_count = sizeof own / sizeof own[0];
     struct manifests files = {.arena = arena, .objects.arena = arena};
     struct documents written = {0};
+    struct strbuf text = STRBUF_INIT;
     struct diags unsaid;
 
+    app_write(app, &text);
     diags_init(&unsaid, arena);
-    (void)node_parse_all(arena, &unsaid, app->deployment->file, yaml, strlen(yaml), NULL, &written);
+    (void)node_parse_all(arena, &unsaid, app->deployment->file,
+                         or_abort(arena_strdup(arena, strbuf_str(&text))), text.len, NULL, &written);
     diags_release(&unsaid);
+    strbuf_release(&text);
     files.items = or_abort(arena_alloc(arena, (written.count + own_count) * sizeof *files.items));
     for (size_t i = 0; i < written.count; i++)
         add_document(&files, written.items[i], app->ns);
@@ -48,22 +49,41 @@ struct healthy_release release_time_simulate(const struct app *app)
 {
     const struct canary_options options = {.deviations = PROFILE_DEFAULT};
     struct arena *arena = or_abort(arena_new(0));
-    struct strbuf yaml = STRBUF_INIT;
+    const struct manifests files = files_of(app, arena);
+    const struct document *canary = manifests_canary(&files, NULL, 0);
     struct healthy_release r = {0};
-    const struct document *canary;
-    struct manifests files;
 
-    app_write(app, &yaml);
-    files = files_of(app, arena, strbuf_str(&yaml));
-    canary = manifests_canary(&files, NULL, 0);
     if (canary)
         r = healthy_release_beyond(healthy_release_of(&files, canary, &options, NULL),
-                                   forecast_ticks_ms(app, &app->analysis, AMPLE_RPS));
+                                   forecast_schedule_ms(app, &app->analysis));
     r.pods_ms =
         healthy_release_is_slow(r) ? (r.pods_ms + MINUTE_MS / 2) / MINUTE_MS * MINUTE_MS : 0;
-    strbuf_release(&yaml);
     arena_free(arena);
     return r;
+}
+
+/* Ask the engine how long the Canary that `init` writes can wait for values and requests. */
+static ms_t longest_waits_ms(const struct app *app)
+{
+    const struct canary_options options = {.deviations = PROFILE_DEFAULT};
+    struct arena *arena = or_abort(arena_new(0));
+    const struct manifests files = files_of(app, arena);
+    const struct document *doc = manifests_canary(&files, NULL, 0);
+    struct canary canary;
+    struct diags unsaid;
+    ms_t ms = 0;
+
+    diags_init(&unsaid, arena);
+    if (doc && canary_read(arena, &unsaid, doc, &options, &canary) == 0)
+        ms = request_waits_longest(&canary.spec, canary.spec.analysis.threshold).ms;
+    diags_release(&unsaid);
+    arena_free(arena);
+    return ms;
+}
+
+ms_t release_time_longest_ms(const struct app *app, struct healthy_release r)
+{
+    return most(forecast_limits_ms(app, &app->analysis), r.took_ms) + longest_waits_ms(app);
 }
 
 void release_time_say_longest(struct strbuf *out, const struct app *app, struct healthy_release r)
@@ -71,7 +91,7 @@ void release_time_say_longest(struct strbuf *out, const struct app *app, struct 
     const struct analysis *a = &app->analysis;
     const int pods = (int)most(app->pods, 1);
 
-    strbuf_adds(out, duration_text(most(forecast_longest_ms(app, a), r.took_ms)).text);
+    strbuf_adds(out, duration_text(release_time_longest_ms(app, r)).text);
     if (forecast_pods_ms(app, a) > 0 || r.pods_ms > 0)
         strbuf_addf(out, " with %d pod%s", pods, pods == 1 ? "" : "s");
 }

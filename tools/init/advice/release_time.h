@@ -10,10 +10,9 @@
  * add to forecast_ticks_ms(), in whole minutes. It is 0 unless the pods are slow.
  */
 struct healthy_release release_time_simulate(const struct app *app);
-/*
- * Append the longest time that a release can take, and the number of pods if it depends on that:
- * "46m with 4 pods". `r` is from release_time_simulate().
- */
+/* Return the longest time that a release can take. `r` is from release_time_simulate(). */
+ms_t release_time_longest_ms(const struct app *app, struct healthy_release r);
+/* Append that time, and the number of pods if it depends on that: "46m with 4 pods". */
 void release_time_say_longest(struct strbuf *out, const struct app *app, struct healthy_release r);
 
 #endif

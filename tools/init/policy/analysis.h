@@ -5,10 +5,13 @@
 #include "adapters/base/strbuf.h"
 #include "engine/units.h"
 
+struct analysis;
 struct app;
 
 /* Set app->analysis, and the bound of request-duration, once the metrics are known. */
 void analysis_choose(struct app *app);
+/* Append the words of coalmine.dev/judge for `gather`, each after a blank, if the analysis has it. */
+void analysis_add_gather(const struct analysis *a, struct strbuf *out);
 /* Return the start of a summary's row. A first Canary's labels have a capital, as in `status`. */
 const char *summary_label(const struct app *app, const char *label);
 /* Append the rows on how long a release of a first Canary takes. */

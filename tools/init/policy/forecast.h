@@ -26,11 +26,13 @@ int32_t app_promotion_step(const struct app *app);
 /* The progress deadline of the new Canary. */
 ms_t forecast_deadline_ms(const struct app *app);
 
-/* Estimate the wait for the first verdict, if the service gets `rps` requests a second. */
-ms_t forecast_wait_ms(const struct app *app, const struct analysis *a, double rps);
+/* Estimate when a version has had its `gather` requests, if the service gets `rps` a second. */
+ms_t forecast_gather_ms(const struct app *app, const struct analysis *a, double rps);
+/* Return the length of a healthy release in which no check waits and pods start at once. */
+ms_t forecast_schedule_ms(const struct app *app, const struct analysis *a);
 /*
- * Return the length of a healthy release: the engine's schedule, and the expected waits for
- * requests. Slow pods are left out, because no analysis can shorten their start.
+ * Return that length with the median wait for requests, or MS_NEVER if too few come. Slow pods are
+ * left out, because no analysis can shorten their start.
  */
 ms_t forecast_ticks_ms(const struct app *app, const struct analysis *a, double rps);
 /* Return the most that the probes' delay and minReadySeconds add, in whole minutes. */
@@ -42,10 +44,11 @@ int forecast_warm_ups(const struct app *app, const struct analysis *a);
 /* The time that one warm-up can delay a step. */
 ms_t forecast_warm_up_ms(const struct app *app);
 /*
- * Estimate the longest time that a release can take. Each warm-up is used up, each verdict and both
- * waits for pods end just before their limits, and two checks fail.
+ * Return the longest time that a release can take beside the waits of engine/request_waits.h. Each
+ * warm-up is used up, each check and both waits for pods end just before the progress deadline, and
+ * two checks fail.
  */
-ms_t forecast_longest_ms(const struct app *app, const struct analysis *a);
+ms_t forecast_limits_ms(const struct app *app, const struct analysis *a);
 
 /* The chance of a rollback, if each verdict fails with this chance. */
 double forecast_stopped(const struct app *app, const struct analysis *a, double fails);
@@ -88,7 +91,7 @@ struct risk {
     double least, most;
 };
 struct risk forecast_risk(const struct app *app, const struct analysis *a, struct version v);
-/* The same for a version that has only errors. Without `gather`, its releases are simulated. */
+/* The same for a version that has only errors. If the traffic is known, it is simulated. */
 struct risk forecast_risk_of_errors(const struct app *app, const struct analysis *a, double errors);
 /*
  * Estimate the chance of a rollback for errors alone. `more_errors` is the share of real requests

@@ -10,12 +10,9 @@
 #include "adapters/metrics/promql/query_window.h"
 #include "adapters/router/features.h"
 #include "adapters/router/service_fields.h"
-#include "engine/least.h"
 #include "engine/num.h"
 #include "engine/pace.h"
 #include "tools/init/command.h"
-#include "tools/init/policy/default_rules.h"
-#include "tools/init/policy/forecast.h"
 #include "tools/init/series/series_words.h"
 
 #define PREFIX "coalmine.dev/"
@@ -198,26 +195,6 @@ static const char *judge_key(const struct refit *r, const char *suffix, const cJ
                                  json_text(metric, "name")));
 }
 
-static bool gathers_requests(const struct refit *r, const cJSON *canary)
-{
-    const char *key = judge_key(r, "", metric_of(canary, SUCCESS_RATE));
-
-    return strstr(json_text(annotations_of(canary), key), "gather=") != NULL;
-}
-
-bool refit_may_check_too_early(const struct refit *r)
-{
-    const struct judging *j = &r->app->judging;
-    const ms_t interval_ms = query_span_ms(json_text(analysis_of(r->canary), "interval"));
-    const ms_t needed_ms = query_span_ms(j->interval);
-    const bool is_native = j->requests.is_native || j->requests.duration_is_native;
-    /* A rate needs two of the three scrapes in its window, and a count one of two. */
-    const ms_t first_value_ms = is_native ? needed_ms * 2 / 3 : needed_ms / 2;
-
-    return gathers_requests(r, r->canary) && !gathers_requests(r, r->old) && interval_ms > 0 &&
-           interval_ms * most(r->app->former_spec.analysis.threshold, 1) < first_value_ms;
-}
-
 /*
  * Update a metric's coalmine.dev/judge annotations from the newly generated Canary. `old` is the
  * existing metric, or NULL if it is added. `draft` is the generated one, or NULL if it is removed.
@@ -278,29 +255,16 @@ static bool has_steps_of_init(const cJSON *canary)
 }
 
 /*
- * May the refit add a metric that neither gathers nor has the default verdict? Plain bounds need
- * enough requests in each window of the first step, and windows that do not overlap.
+ * May the refit add this metric of the draft? Without `gather`, a written-out query is evaluated on
+ * any number of requests, so its bound fits only the draft's steps.
  */
-static bool suits_plain_bounds(const struct refit *r)
-{
-    const struct judging *j = &r->app->judging;
-    const struct spec *old = &r->app->former_spec;
-    const ms_t window_ms = query_span_ms(j->interval);
-    const double requests =
-        has_steps_of_init(r->old) || !pace_has_weights(old)
-            ? (double)forecast_requests(r->app, &r->app->analysis)
-            : j->traffic.quiet * pace_next_weight(old, 0) / 100 * (double)window_ms / 1000;
-
-    return requests >= PLAIN_REQUESTS_LEAST &&
-           old->analysis.interval_ms >= least(window_ms, MINUTE_MS);
-}
-
-static bool may_add(const struct refit *r, enum role role)
+static bool may_add(const struct refit *r, enum role role, const cJSON *draft)
 {
     const struct analysis *a = &r->app->analysis;
 
     return role == SUCCESS_RATE || role == DURATION || !a->is_fitted || a->gather > 0 ||
-           suits_plain_bounds(r);
+           !has_query(draft) || has_steps_of_init(r->old) ||
+           !pace_has_weights(&r->app->former_spec);
 }
 
 /*
@@ -316,7 +280,7 @@ static bool refit_role(struct refit *r, enum role role)
 
     if ((r->skipped & SKIP(role)) || (namesake && namesake != metric)) /* a person's own query */
         return metric != NULL;
-    if (!metric && !may_add(r, role))
+    if (!metric && !may_add(r, role, draft))
         return false;
     if (draft) {
         refit_judges(r, metric, draft);

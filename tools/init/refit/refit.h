@@ -25,11 +25,6 @@ struct refit {
 void refit_canary(struct refit *r, struct strbuf *left_out);
 /* Append a row if the refit bounds a lower percentile of the latency than before, or its mean. */
 void refit_add_percentile(const struct refit *r, struct strbuf *out);
-/*
- * Has the refit added `gather` to a Canary whose failed checks may run out before the scrapes of
- * new pods give a value?
- */
-bool refit_may_check_too_early(const struct refit *r);
 
 /*
  * refit_changes.c: append one row for each difference between `before` and `after`. `name` is the

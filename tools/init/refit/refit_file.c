@@ -381,13 +381,6 @@ static void report(const struct file *f, struct result *result)
         result->needs_a_person = true;
     }
     warn_of_new_filter(f);
-    if (refit_may_check_too_early(r))
-        strbuf_addf(
-            &result->warnings,
-            "warning: with the new `gather`, a healthy release may use up its failed checks "
-            "before its pods are scraped; raise `interval` or `threshold`, so that "
-            "those checks take at least %s\n",
-            r->app->judging.interval);
     if (f->changes.len > 0)
         strbuf_adds(&result->changes, "Run `coalmine test` on it before you deploy it.\n");
     if (r->without_data.len > 0)
