@@ -104,7 +104,10 @@ extern const char *const annotation_keys[];
  * annotations, which set up statistical tests, count too.
  */
 bool is_policy_annotation(const char *key);
+
+struct template_query;
 /* Read metadata.annotations of a Canary whose spec has been read. */
-void annotations_read(struct reader *r, const struct node *root, struct spec *spec);
+void annotations_read(struct reader *r, const struct node *root,
+                      const struct template_query *templates, struct spec *spec);
 
 #endif

@@ -12,6 +12,8 @@
 #include "adapters/manifest/document.h"
 #include "engine/spec.h"
 
+struct template_query;
+
 /* What the operator's process would contribute. */
 struct canary_options {
     const char *mesh_provider;    /* -mesh-provider; NULL = canary_guess_provider() */
@@ -19,6 +21,7 @@ struct canary_options {
     bool no_config_tracking;      /* -enable-config-tracking=false */
     struct deviations deviations; /* the profile */
     struct pod_total pods;        /* of the target, if its manifest is at hand */
+    const struct template_query *templates; /* its MetricTemplates, as far as they are at hand */
     bool lenient; /* API objects: unknown fields are no error, bad durations default */
 };
 
@@ -26,6 +29,7 @@ struct canary_options {
 struct canary {
     struct spec spec;           /* what the engine decides with */
     struct object_spec objects; /* what stands for it in the cluster */
+    const struct template_query *templates; /* those that it was read with */
 };
 
 /*

@@ -282,7 +282,9 @@ static const struct counter {
     {"sum(rate(errors[1m])) / sum(rate(all[1m]))", "all"},
     {"sum(rate(a {path=~\"/x\\\\.}\"} [1m])) # rate(b[1m])", "a {path=~\"/x\\\\.}\"}"},
     {"sum(increase({__name__=\"a\"}[1m])) or vector(0)", "{__name__=\"a\"}"},
-    {"max(memory_bytes)", NULL},
+    {"max(memory_bytes)", "memory_bytes"},
+    {"rate(a[1m]) / on() limit", "a"},
+    {"vector(1)", NULL},
     {"rate(a) default 0", NULL},
 };
 
@@ -302,13 +304,13 @@ START_TEST(the_age_of_samples_is_that_of_the_last_counter)
     const struct http_client http = {.perform = note_query};
     struct url_query sent;
 
-    ck_assert_int_eq(store_overdue_ms(p, &http, &w.clock, counters[_i].query, arena), 0);
+    ck_assert_int_eq(store_samples_ask(p, &http, &w.clock, counters[_i].query, 0, arena).age_ms, 0);
     asked = strchr(strbuf_str(&w.queries), '?');
     ck_assert_int_eq(asked != NULL, selector != NULL);
     if (asked && selector) {
         url_query_parse(arena, asked + 1, &sent);
         ck_assert_msg(
-            strstr(sent.items[0].value, arena_printf(arena, "max(timestamp(%s)) +", selector)),
+            strstr(sent.items[0].value, arena_printf(arena, "max(timestamp(%s))", selector)),
             "%s", sent.items[0].value);
     }
     arena_free(arena);

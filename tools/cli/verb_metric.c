@@ -89,6 +89,7 @@ static int read_canary(struct metric_job *j)
     if (!profile_of(j->args, PROFILE_DEFAULT, &options.deviations, NULL))
         return EXIT_USAGE;
     j->files.from = d;
+    options.templates = manifests_template_queries(&j->files, d);
     diags_init(&diags, j->arena);
     (void)canary_read(j->arena, &diags, d, &options, &j->canary); /* check has read it */
     diags_release(&diags);

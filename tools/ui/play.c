@@ -259,6 +259,7 @@ static int read_canary(struct playing *p, struct diags *diags)
         return -ENOENT;
     }
     options.pods = p->pods = manifests_pods(&all, doc);
+    options.templates = manifests_template_queries(&all, doc);
     rc = canary_read(p->arena, diags, doc, &options, &p->canary);
     if (rc == -EINVAL && !deviations_decide_alike(p->deviations, PROFILE_DEFAULT))
         p->why =

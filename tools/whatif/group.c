@@ -41,9 +41,8 @@ static bool is_in_group(struct arena *arena, const struct document *doc, const c
 }
 
 int whatif_source_join(struct whatif_source *s, struct arena *arena, struct diags *diags,
-                       const struct document *doc, struct pod_total pods)
+                       const struct document *doc, const struct canary_options *options)
 {
-    struct canary_options options = s->options;
     struct whatif_source other;
     int rc;
 
@@ -53,8 +52,7 @@ int whatif_source_join(struct whatif_source *s, struct arena *arena, struct diag
         s->others = arena_alloc(arena, (GROUP_MEMBERS_MAX - 1) * sizeof *s->others);
     if (!s->others)
         return -ENOMEM;
-    options.pods = pods;
-    rc = whatif_source_make(&other, arena, diags, doc, &options);
+    rc = whatif_source_make(&other, arena, diags, doc, options);
     if (rc == 0 && !has_member(s, &other.canary.spec)) {
         if (s->other_count < GROUP_MEMBERS_MAX - 1) {
             s->others[s->other_count++] = other;

@@ -45,3 +45,15 @@ const char *promql_hiding_comment(const char *query)
     }
     return NULL;
 }
+
+const char *promql_selector_at(struct arena *arena, const char *text)
+{
+    const char *end = text + strcspn(text, "{[() ,+-*/%^<>=!@");
+
+    if (end[strspn(end, " ")] == '{') {
+        while (*end && *end != '}')
+            end = promql_piece_end(end);
+        end += *end == '}';
+    }
+    return arena_strndup(arena, text, (size_t)(end - text));
+}

@@ -8,6 +8,8 @@
 
 /* The end of the string, comment or other character that begins at `s`, which is not empty. */
 const char *promql_piece_end(const char *s);
+/* Copy the name and the matchers of the selector that begins at `text`, in a folded query. */
+const char *promql_selector_at(struct arena *arena, const char *text);
 /*
  * Fold a query into the one line that is sent to the server. Comments are removed, unless
  * `keeps_comments` imitates Flagger. Then the first comment hides the rest of the query.
