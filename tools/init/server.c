@@ -34,8 +34,7 @@ static bool has_password(struct arena *arena, const char *address)
     return url_parse(arena, address, &url, &why) == 0 && url.user;
 }
 
-int init_write_with_prometheus(struct init *in, const struct object *deployment,
-                               struct app_wishes wishes)
+int init_write_with_prometheus(struct init *in, struct app_wishes wishes)
 {
     struct asking asking = {.arena = in->all.arena,
                             .metrics_server = args_get(in->args, "prometheus", NULL)};
@@ -59,7 +58,7 @@ int init_write_with_prometheus(struct init *in, const struct object *deployment,
     if (asking.login.header_count > 0 || asking.login.token_file || wishes.has_password)
         wishes.login = &asking.login;
     if (server.provider && http)
-        rc = init_write_canary(in, deployment, &wishes);
+        rc = init_write(in, &wishes);
     else
         fprintf(stderr, "coalmine init: cannot ask Prometheus: %s\n", why);
     if (http)
@@ -68,8 +67,7 @@ int init_write_with_prometheus(struct init *in, const struct object *deployment,
     return rc;
 }
 
-int init_write_in_cluster(struct init *in, const struct object *deployment,
-                          const struct app_wishes *wishes)
+int init_write_in_cluster(struct init *in, const struct app_wishes *wishes)
 {
     struct cluster_prometheus found;
     struct prometheus server = {.http = &found.http, .clock = clock_real()};
@@ -83,9 +81,9 @@ int init_write_in_cluster(struct init *in, const struct object *deployment,
     asked.prometheus = &server;
     asked.prometheus_address = found.address;
     if (server.provider)
-        rc = init_write_canary(in, deployment, &asked);
+        rc = init_write(in, &asked);
     cluster_prometheus_close(&found);
     if (!server.provider || (in->prometheus_failed && !server.is_unavailable))
-        return init_write_canary(in, deployment, wishes);
+        return init_write(in, wishes);
     return rc;
 }

@@ -5,6 +5,7 @@
 #include "tools/init/command.h"
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/quote.h"
 #include "adapters/yaml/node.h"
 #include "tools/init/objects/skews.h"
 
@@ -194,6 +195,19 @@ static bool is_exposed_already(const struct finding *f, const struct app *app)
            is_outer_service(app_object(app, "", "Service", app->ns, app->service_name));
 }
 
+/* The lines of one Canary are not those of a stream with several. */
+static void add_without_place(const struct finding *f, struct strbuf *out)
+{
+    strbuf_adds(out, f->severity == SEVERITY_INFO ? "" : "warning: ");
+    quote_line(out, f->what);
+    strbuf_addf(out, " [%s]\n", check_rules[f->rule].id);
+    if (f->hint) {
+        strbuf_adds(out, "hint: ");
+        quote_line(out, f->hint);
+        strbuf_addc(out, '\n');
+    }
+}
+
 void init_add_findings(struct init *in, const struct app *app, struct result *result)
 {
     const struct strbuf *canary = &result->canary;
@@ -206,6 +220,7 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
     unsigned seen = 0;
     bool suggests_in_place;
 
+    check_free(in->check);
     in->check =
         or_abort(check_new(&(struct check_options){.objects_only = true,
                                                    .keeps_rates = is_like_flagger,
@@ -233,6 +248,8 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
         name_template(in, &f);
         if (f.rule == CM622 && f.severity == SEVERITY_INFO && !app->former)
             strbuf_addf(notes, "%s (docs/checks/CM622.md).\n", f.what);
+        else if (app->wishes->among_several && is_in_result)
+            add_without_place(&f, f.severity == SEVERITY_INFO ? notes : warnings);
         else
             check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
         add_loss(&f, &seen, &lost);

@@ -1,6 +1,7 @@
 /* In place, a rollout takes as long as its analysis, and may end with the old pods. */
 #include <string.h>
 
+#include "tools/init/advice/merged_notes.h"
 #include "tools/init/app.h"
 
 #define HABITS "(docs/guides/in-place.md#habits-that-change)"
@@ -46,27 +47,46 @@ static bool is_reloaded(const struct object *deployment)
     return false;
 }
 
-void app_changed_habits(const struct app *app, struct strbuf *out)
+static void note_same_image(const struct app *app, const struct object *other, struct strbuf *out)
+{
+    if (app->wishes->among_several)
+        strbuf_adds(out, "  - Some Deployments share an image. Without a group, one keeps a version "
+                         "that is rejected for another, until you revert the deploy.\n");
+    else
+        strbuf_addf(out,
+                    "  - Deployment %s has the same image, and keeps a version that is rejected "
+                    "for %s, until you revert the deploy.\n",
+                    other->name, app->deployment->name);
+}
+
+static void list_habits(const struct app *app, struct strbuf *list)
 {
     const struct object *own = app->deployment;
     const char *image = first_image(own);
-    struct strbuf list = STRBUF_INIT;
+    struct strbuf line = STRBUF_INIT;
 
     for (const struct object *o = NULL; (o = app_next(app, o));) {
         if (!namespaces_fit(o->ns, app->ns))
             continue;
         if (object_is(o, "batch", "Job"))
-            note_late_job(o, &list);
+            note_late_job(o, &line);
         if (o != own && object_is(o, "apps", "Deployment") && image &&
             text_is(first_image(o), image))
-            strbuf_addf(&list,
-                        "  - Deployment %s has the same image, and keeps a version that is "
-                        "rejected for %s, until you revert the deploy.\n",
-                        o->name, own->name);
+            note_same_image(app, o, &line);
+        merged_text_take(list, &line);
     }
     if (is_reloaded(own))
-        strbuf_adds(&list,
+        strbuf_adds(&line,
                     "  - Each restart by Reloader is a whole release, and can be rejected.\n");
+    merged_text_take(list, &line);
+}
+
+void apps_changed_habits(struct apps apps, struct strbuf *out)
+{
+    struct strbuf list = STRBUF_INIT;
+
+    for (size_t i = 0; i < apps.count; i++)
+        list_habits(apps.items[i], &list);
     if (list.len > 0)
         strbuf_addf(out, "What changes for you " HABITS ":\n%s", strbuf_str(&list));
     strbuf_release(&list);

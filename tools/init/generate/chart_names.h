@@ -16,5 +16,7 @@
  * note. Returns false if the text cannot be edited.
  */
 bool app_follow_release(const struct app *app, struct strbuf *canary, struct strbuf *talk);
+/* In a chart, append the label with which `-l` selects the first Canaries of a Helm release. */
+void app_add_release_label(const struct app *app, struct strbuf *out);
 
 #endif

@@ -1,0 +1,114 @@
+#!/usr/bin/env bash
+# shellcheck disable=SC2016 # the backticks are in init's text
+# coalmine init without --name, for the Deployments of a whole chart or folder.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/shop_services.sh
+. "$root/tests/support/shop_services.sh"
+
+three() { service web 4 && service cart 2 && service pay 10; }
+times_said() { grep -cF -- "$1" "$err"; }
+
+test_each_canary_is_the_one_that_its_name_gives() {
+    local template mode name
+    for template in '' yes; do
+        three >app.yaml
+        for mode in '' --in-place; do
+            for name in web cart pay; do
+                [ $name = web ] || echo ---
+                "$coalmine" init $mode --name $name app.yaml 2>/dev/null
+            done >expected
+            exits 0 "$coalmine" init $mode app.yaml
+            diff expected "$out"
+        done
+    done
+}
+test_the_summary_has_a_row_for_each_service_and_each_note_once() {
+    { service web 4 && service cart 2 && service pay 10 | sed 's/pay:1/pay:latest/'; } >app.yaml
+    exits 0 "$coalmine" init --in-place app.yaml
+    says 'Wrote 3 Canaries: in-place mode.'
+    equals "$(grep -E '^  (web|cart|pay) ' "$err" | cut -c-29 | tr -s ' ' | paste -sd'|')" \
+        ' web 25% and 50% | cart 50% | pay 10%, 30% and 50% '
+    equals "$(times_said '  ! add `lifecycle') $(times_said 'has no metric') $(times_said 'Raise the timeout')" '1 1 1'
+    says '  ! pay: give each build its own tag'
+    does_not_say coalmine.dev/group
+}
+test_the_timeout_is_that_of_the_longest_release() {
+    timeout_of() { "$coalmine" init --in-place "$@" app.yaml 2>&1 | sed -n 's/.*Raise the timeout.* to //p'; }
+    { service web 4 && service cart 4 '' 'minReadySeconds: 300' && service pay 4; } >app.yaml
+    [ "$(timeout_of --name cart)" != "$(timeout_of --name web)" ]
+    equals "$(timeout_of)" "$(timeout_of --name cart)"
+}
+test_one_set_of_steps_hands_all_services_over() {
+    three >app.yaml
+    exits 0 "$coalmine" init app.yaml
+    equals "$(times_said 'Next, in this order') $(times_said '`replicas` of Deployment') $(times_said '       Service ')" '1 3 3'
+    says 'kubectl -n shop wait canary/web canary/cart canary/pay --for'
+}
+test_namesakes_are_told_apart_and_awaited_in_their_namespaces() {
+    { service web 4 && service web 4 | sed 's/namespace: shop/namespace: blog/'; } >app.yaml
+    exits 0 "$coalmine" init app.yaml
+    equals "$(times_said '  shop/web  ') $(times_said '  blog/web  ')" '1 1'
+    says 'kubectl -n shop wait canary/web --for'
+    says 'kubectl -n blog wait canary/web --for'
+    exits 2 "$coalmine" init --name web app.yaml
+    says 'name one of: shop/web, blog/web'
+}
+test_each_deploy_tool_gets_its_own_steps() {
+    { service web 4 && labels='argocd.argoproj.io/instance: shop' service cart 2; } >app.yaml
+    exits 0 "$coalmine" init app.yaml
+    equals "$(grep -A1 '^For ' "$err" | cut -c-18 | grep -v '^--' | paste -sd'|')" 'For web:|Next, in this orde|For cart:|Argo CD deploys it'
+    does_not_say 'Service cart'
+}
+test_databases_are_left_out_and_named() {
+    local mode
+    { service web 4 && service cache 1 6379 && service db 1 '' 'strategy: {type: Recreate}'; } >app.yaml
+    for mode in '' --in-place; do
+        exits 0 "$coalmine" init $mode app.yaml
+        equals "$(targets "$out")" web
+        says '! cache: its port is not for HTTP or gRPC'
+        says '! db: its strategy is Recreate'
+    done
+    exits 0 "$coalmine" init --name cache app.yaml
+}
+test_a_canary_with_a_warning_stays_out_of_the_stream() {
+    { service web 4 && service cart 2 '' 'paused: true'; } >app.yaml
+    exits 0 "$coalmine" init app.yaml
+    equals "$(targets "$out")" web
+    says '! cart: warning: remove `paused`'
+    { service web 4 '' 'paused: true' && service cart 2 '' 'paused: true'; } >app.yaml
+    exits 1 "$coalmine" init app.yaml
+    says '! web, cart: warning: remove `paused`'
+    [ ! -s "$out" ]
+}
+test_a_second_run_writes_only_the_missing_canaries() {
+    mkdir deploy
+    three >deploy/app.yaml
+    "$coalmine" init deploy >canaries.yaml 2>/dev/null
+    mv canaries.yaml deploy
+    exits 3 "$coalmine" init deploy
+    says '! web, cart, pay: it has a Canary'
+    service mail 2 >deploy/mail.yaml
+    exits 0 "$coalmine" init deploy
+    equals "$(targets "$out")" mail
+    says 'do not replace their file'
+}
+test_a_name_refits_one_canary_of_the_file_and_keeps_the_others() {
+    three >app.yaml
+    "$coalmine" init app.yaml >canaries.yaml 2>/dev/null
+    exits 0 "$coalmine" init --name cart app.yaml canaries.yaml
+    diff canaries.yaml "$out"
+}
+test_a_chart_labels_its_canaries_and_says_how_to_get_one_verdict() {
+    local template=yes labels='app.kubernetes.io/instance: shop' label="app.kubernetes.io/instance: '{{ .Release.Name }}'"
+    { service web 4 && service cart 4 '' 'minReadySeconds: 300'; } >rendered.yaml
+    exits 0 "$coalmine" init --in-place rendered.yaml
+    equals "$(grep -cF "    $label" "$out") $(grep -c coalmine.dev/group "$out")" '2 0'
+    says 'Save the Canaries as templates/canaries.yaml'
+    says "\`coalmine.dev/group: '{{ .Release.Name }}'\`; cart would then hold the others for "
+    # A refit reads the rendered label, and must not freeze it.
+    "$coalmine" init --in-place --name web rendered.yaml 2>/dev/null | sed "s/'{{ .Release.Name\(space\)\?.}}'/shop/" >canary.yaml
+    exits 0 "$coalmine" init --name web rendered.yaml canary.yaml
+    says "$label"
+}
+run_cases
