@@ -1,4 +1,4 @@
-title: each check of a long step gathers requests of its own
+title: each check of a long step adds to the requests that the last one waits for
 canary:
   apiVersion: flagger.app/v1beta1
   kind: Canary
@@ -15,7 +15,7 @@ canary:
       threshold: 3
       stepWeights: [50]
       metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
-model: {requests: 1} # 30 a minute reach the canary, so each of three checks takes four minutes
+model: {requests: 1} # 30 a minute reach the canary, so 300 take ten minutes, of which the step has three
 expect:
   phase: Succeeded
-  events: [{text: /Wait for more requests/, count: 9}]
+  events: [{text: /Wait for more requests/, count: 7}, {text: /Copying/, at: 11m}]

@@ -1,4 +1,5 @@
-# The first step gets 30 requests a minute. The success rate has its 100 at 5m, and the latency, which drops its first minute, at 6m.
+# The last check wants 300 requests, and the last step gets 150 a minute. The success rate has them at 7m, with those of the
+# earlier steps. The latency drops the cold minute that ends at 6m, so it has them at 8m.
 title: only the excused metric begins its window anew
 canary:
   provider: kubernetes
@@ -23,5 +24,7 @@ model:
     v2: {coldPods: {for: 1m, slowdown: 10}}
 expect:
   phase: Succeeded
-  events: [{text: Advance podinfo.test canary weight 25, at: 6m}]
+  events:
+    - {text: Wait for more requests before judging request-duration of podinfo.test, at: 7m}
+    - {text: /Copying/, at: 8m}
   never: {failedChecks: {above: 0}}

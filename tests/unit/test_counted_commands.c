@@ -110,7 +110,7 @@ static const struct shown {
     {{{FOR_GOOD, 51, 0, 80}}, "more requests before its verdict (51 of 100 requests)", "at most 13m more"},
     {{{FOR_GOOD, 50, 1, 80}}, "step 2 of 2", "; one bad request fails no check"},
     {{{FOR_GOOD, 51, 1, 80}}, "more requests before its verdict (51 of 100 requests)", "at most 13m more"},
-    {{{1, 500, 0, 900}, {1, 500, 50, 900}, {FOR_GOOD, 51, 0, 80}}, "(51 of 200 requests)", "at most 14m more"},
+    {{{1, 500, 0, 900}, {1, 500, 50, 900}, {FOR_GOOD, 51, 0, 80}}, "(51 of 200 requests)", "at most 59m more"},
     /* Without any request, the deadline of ten minutes follows. */
     {{{FOR_GOOD, 0, 0, 1}}, "waits for more requests", "deadline in 23m)"},
 };

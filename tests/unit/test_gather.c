@@ -80,53 +80,55 @@ static const char *wait_in_status(void)
     return name;
 }
 
-/* The window of the last query, in seconds. */
-static long last_window(void)
+/* The longest window of all queries, in seconds. That for the age of samples is in minutes. */
+static long longest_window(void)
 {
-    const char *last = NULL;
+    long longest = 0;
 
-    for (const char *s = strbuf_str(&w.queries); (s = strstr(s, "%5B")) != NULL; s += 3)
-        last = s;
-    ck_assert_ptr_nonnull(last);
-    return strtol(last + 3, NULL, 10);
+    for (const char *s = strbuf_str(&w.queries); (s = strstr(s, "%5B")) != NULL; s += 3) {
+        char *unit;
+        const long window = strtol(s + 3, &unit, 10);
+
+        if (*unit == 's' && window > longest)
+            longest = window;
+    }
+    return longest;
 }
 
 /* Each run is a new process, so the wait must also survive restarts. */
-START_TEST(the_window_grows_from_the_step_and_begins_again_after_a_verdict)
+START_TEST(the_window_of_the_last_check_grows_from_the_first_step)
 {
     w.counts[0][0] = 41;
     release(GATHERS, RATE);
-    run_until_weight(10);
-    opworld_run_for(&w, 125000); /* twice the deadline for pods */
-    ck_assert_int_eq(json_int(stored(), "canaryWeight", 0), 10);
-    ck_assert_int_ge(last_window(), 110);
-    ck_assert_int_le(last_window(), 127);
-    ck_assert_str_eq(wait_in_status(), "41 of 100 requests");
-    w.counts[0][0] = 42;
-    opworld_run_for(&w, 15000);
-    ck_assert_str_eq(wait_in_status(), "42 of 100 requests");
-    w.counts[0][0] = 100;
     run_until_weight(50);
-    w.counts[0][0] = 3;
-    opworld_run_for(&w, 25000);
-    ck_assert_int_le(last_window(), 27);
-    ck_assert_str_eq(status("phase"), "Progressing");
+    opworld_run_for(&w, 125000); /* twice the deadline for pods */
+    ck_assert_int_eq(json_int(stored(), "canaryWeight", 0), 50);
+    ck_assert_int_ge(longest_window(), 120);
+    ck_assert_int_le(longest_window(), 137);
+    ck_assert_str_eq(wait_in_status(), "41 of 200 requests");
+    w.counts[0][0] = 199;
+    opworld_run_for(&w, 15000);
+    ck_assert_str_eq(wait_in_status(), "199 of 200 requests");
+    w.counts[0][0] = 200;
+    opworld_run_for(&w, 60000);
+    ck_assert_str_eq(status("phase"), "Succeeded");
 }
 END_TEST
 
+/* The deadline of a minute follows the five minutes of max-wait. */
 START_TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic)
 {
     w.counts[0][0] = 41;
     release(GATHERS, RATE);
     run_until_weight(10);
-    opworld_run_for(&w, 280000);
+    opworld_run_for(&w, 340000);
     ck_assert_str_eq(status("phase"), "Progressing");
     w.counts[1][0] = 30; /* in 10 s; the first step would get 90 in 5m */
     opworld_run_for(&w, 200000);
     ck_assert_str_eq(status("phase"), "Failed");
-    ck_assert(opworld_said(&w, "no check was completed in 5m0s: too few requests came"));
+    ck_assert(opworld_said(&w, "no check was completed in 1m0s: too few requests came"));
     w.counts[1][0] = 40; /* in every window, so they were a single burst */
-    w.counts[0][0] = 100;
+    w.counts[0][0] = 200;
     opworld_run_for(&w, 200000);
     ck_assert_str_eq(status("phase"), "Failed");
     w.counts[1][0] = 100;
@@ -135,18 +137,17 @@ START_TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic)
 }
 END_TEST
 
-/* At 10 %, 132 requests in a row miss the canary less than once in a million times. */
-START_TEST(a_version_that_stops_answering_during_the_wait_fails_the_check)
+START_TEST(a_version_that_stops_answering_does_not_get_the_whole_wait)
 {
     w.counts[0][0] = 41;
     w.counts[1][0] = 400;
     release(GATHERS, RATE);
-    run_until_weight(10);
+    run_until_weight(50);
+    opworld_run_for(&w, 60000);
+    w.canary_has_no_values = _i == 1;
     opworld_run_for(&w, 30000);
-    w.counts[0][0] += _i == 2;
-    w.counts[1][0] += _i == 0 ? 131 : 132;
-    opworld_run_for(&w, 15000);
     ck_assert(opworld_said(&w, "no values found") == (_i == 1));
+    ck_assert_str_eq(status("phase"), _i == 1 ? "Failed" : "Progressing");
 }
 END_TEST
 
@@ -182,10 +183,11 @@ START_TEST(a_slow_version_is_asked_for_its_best_case)
 END_TEST
 
 /* The metric wants 100 requests at a weight of 10%, and the deadline allows five windows. */
-START_TEST(requests_add_up_only_in_a_step_with_several_checks)
+START_TEST(fixed_windows_add_up_only_in_a_step_with_several_checks)
 {
     const struct step_length step = {.weight = 10, .length_ms = _i ? 120000 : 60000};
     const struct spec s = {.progress_deadline_s = 300,
+                           .deviations = w.options.deviations,
                            .analysis = {.interval_ms = 60000, .step_weight = 10, .max_weight = 50},
                            .step_lengths = &step,
                            .step_length_count = 1};
@@ -247,7 +249,6 @@ START_TEST(late_samples_fail_no_check_and_are_no_missing_series)
     release(GATHERS, RATE);
     opworld_run_for(&w, 300000);
     ck_assert_str_eq(status("phase"), "Succeeded");
-    ck_assert(opworld_said(&w, "Wait for traffic"));
     ck_assert(!opworld_said(&w, "Halt advancement"));
     ck_assert(!opworld_said(&w, "needs the series"));
 }
@@ -255,12 +256,12 @@ END_TEST
 
 static const struct test tests[] = {
     GROUP("gather", .setup = setup, .teardown = teardown),
-    TEST(the_window_grows_from_the_step_and_begins_again_after_a_verdict),
+    TEST(the_window_of_the_last_check_grows_from_the_first_step),
     TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic),
-    TEST_TIMES(a_version_that_stops_answering_during_the_wait_fails_the_check, 3),
+    TEST_TIMES(a_version_that_stops_answering_does_not_get_the_whole_wait, 2),
     TEST_TIMES(a_certain_failure_does_not_wait, 3),
     TEST_TIMES(a_slow_version_is_asked_for_its_best_case, 2),
-    TEST_TIMES(requests_add_up_only_in_a_step_with_several_checks, 2),
+    TEST_TIMES(fixed_windows_add_up_only_in_a_step_with_several_checks, 2),
     TEST_EACH(only_a_latency_above_its_bound_with_too_few_requests_may_be_certain, latencies),
     TEST_TIMES(an_empty_answer_fails_once_chance_cannot_explain_it, 3),
     TEST_TIMES(late_samples_fail_no_check_and_are_no_missing_series, 2),
