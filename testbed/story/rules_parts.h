@@ -56,8 +56,7 @@ struct story_asked {
     bool watches, at_once;
     int64_t manual_weight; /* the step that waits for a person; 100 = the promotion, 0 = none */
     ms_t quick_revert_ms;
-    ms_t gather_ms; /* for so long the judge of the success rate waits for requests; 0 = it does not */
-    bool counts;    /* no metric has a sample size, so the built-in ones have the default waits */
+    ms_t gather_ms; /* the success rate's `max-wait`; 0 = it has no `gather` */
     const cJSON *metrics, *webhooks;
     bool skips;
 };
@@ -99,7 +98,11 @@ enum quality quality_of_release(const struct stage *s, struct watched *w,
                                 const struct story_asked *a);
 
 /* Note the first step and each failed check, from which the waits for requests are timed. */
-void note_counts_from(const struct stage *s, struct watched *w);
+void note_counts_from(const struct stage *s, struct watched *w, const struct story_asked *a);
+/* Has the release passed its checks so far, and waits for a person or a gate to approve it? */
+bool awaits_approval(const struct stage *s, const struct watched *w, const struct story_asked *a);
+/* There, may an outage of both versions still go without a verdict? */
+bool may_excuse_outage(const struct stage *s, const struct watched *w, const struct story_asked *a);
 /* May the release now wait for the first value, or for the requests of a quiet service? */
 bool may_wait_by_clock(const struct stage *s, const struct watched *w, const struct story_asked *a);
 

@@ -36,16 +36,21 @@ static bool waits_for_approval(const struct stage *s, const struct watched *w)
     return strstr(json_text(release, "message"), "approval") != NULL;
 }
 
+bool awaits_approval(const struct stage *s, const struct watched *w, const struct story_asked *a)
+{
+    return (is_at_manual_step(s, w, a) && !w->progress.approved) ||
+           has_gate(s, a, "confirm-traffic-increase", false) ||
+           has_gate(s, a, "confirm-promotion", false);
+}
+
 /* A person must act, or the API server lets nobody. */
 static bool waits_for_somebody(const struct stage *s, const struct watched *w,
                                const struct story_asked *a)
 {
     return is_halted(s, w) || w->cannot_run || refusals_of(s).go_on ||
-           (is_at_manual_step(s, w, a) && !w->progress.approved) ||
            (w->progress.aborted && is_in(&w->seen, "Failed")) || fleet_lacks_partner(s, w) ||
            has_denied_hook(s, a) || has_gate(s, a, "confirm-rollout", false) ||
-           has_gate(s, a, "confirm-traffic-increase", false) ||
-           has_gate(s, a, "confirm-promotion", false);
+           awaits_approval(s, w, a);
 }
 
 static bool repairs(const struct watched *w)
@@ -108,8 +113,6 @@ static void judge_standstill(struct stage *s, struct watched *w, const struct st
                 s->story->startup_ms * w->seen.wanted[SIDE_PRIMARY] +
                 (a->checks + a->more_checks + a->threshold + 2 + lost_ticks(s)) * a->interval_ms;
 
-    if (w->progress.was_quiet) /* each check of this step may gather requests */
-        most += (a->threshold + a->more_checks) * a->gather_ms;
     if (!may_wait_by_clock(s, w, a))
         count_time(&w->progress.standing_ms,
                    due && !waits_for_somebody(s, w, a) && !waits_in_line(s, w), false, ms);

@@ -50,11 +50,6 @@ static void add_annotations(const cJSON *annotations, struct story_asked *a)
         a->manual_weight = *lengths == 'p' ? 100 : strtol(lengths, NULL, 10);
     if (strstr(judge, "gather="))
         a->gather_ms = duration_of(wait ? wait + strlen("max-wait=") : "", 3600000);
-    a->counts = true;
-    for (const cJSON *one = build_members(annotations); one; one = one->next)
-        if (starts_with(one->string, "coalmine.dev/judge") && cJSON_IsString(one) &&
-            (strstr(one->valuestring, "gather=") || strstr(one->valuestring, "min-samples=")))
-            a->counts = false;
     a->watches = watch_ms > 0;
     a->quick_revert_ms = duration_of(json_text(annotations, "coalmine.dev/quick-revert"), watch_ms);
     if (json_get(annotations, "coalmine.dev/rollback"))

@@ -62,6 +62,17 @@ static bool old_pods_retire(const struct stage *s, struct watched *w)
            (int64_t)w->seen.users.ready[SIDE_PRIMARY] < w->in_place.replicas.now;
 }
 
+/* A step that has passed stays passed while the whole service is quiet, or chance explains it. */
+static bool is_quiet_at_gate(const struct stage *s, const struct watched *w,
+                             const struct story_asked *a)
+{
+    const struct story_reading old =
+        answers_reading(s, "request-success-rate", w->seen.version[SIDE_PRIMARY]);
+
+    return w->checks.is_empty && awaits_approval(s, w, a) &&
+           (s->story->traffic > 0 || old.kind == READING_NONE);
+}
+
 /* Users on the new version, while the primary could take them. */
 static void judge_serving(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
@@ -86,19 +97,20 @@ static void judge_serving(struct stage *s, struct watched *w, const struct story
     /* A denial has no deadline, and the checks get all their time again after it. */
     if (has_denied_hook(s, a))
         w->unjudged_ms = 0;
-    else if (!new || !may_wait_by_clock(s, w, a))
+    else if (!new || !(may_wait_by_clock(s, w, a) || is_quiet_at_gate(s, w, a)))
         count_time(&w->unjudged_ms, new && !stands, stands, ms);
     count_time(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
     count_time(&w->failing_ms,
                new && !stands && !is_replaced && s->story->traffic == 0 &&
+                   !may_excuse_outage(s, w, a) &&
                    quality_of_metrics(s, w, a) == QUALITY_BAD,
                stands, ms);
     count_time(&w->unseen_ms, new && w->unseen && !is_kept && !refusals_of(s).block_moves, is_kept,
                ms);
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
-    if (w->checks.may_wait) /* so has the wait for requests; then empty answers fail checks */
-        most += a->gather_ms + a->threshold * a->interval_ms;
+    if (w->checks.may_wait) /* after the wait for requests, empty answers fail checks */
+        most += a->threshold * a->interval_ms;
     if (a->metrics &&
         w->unjudged_ms > most + (2 + lost_ticks(s)) * a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_JUDGED, w, "users stay on a version that nobody judges");
@@ -297,7 +309,7 @@ void rules_time(struct stage *s, struct watched *w, ms_t ms)
         return;
     }
     a = asked_by(s, w);
-    note_counts_from(s, w);
+    note_counts_from(s, w, &a);
     judge_serving(s, w, &a, ms);
     judge_way_back(s, w, &a, ms);
     judge_waiting(s, w, &a, ms);

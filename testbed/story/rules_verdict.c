@@ -14,6 +14,9 @@
 
 #define OUTAGE_PERMILLE 500 /* of queries that fail: a release may then never be judged */
 #define REQUESTS_WAIT_MS 900000 /* from the first step or the last failed check */
+#define LONG_WAIT_MS 3600000    /* the same after errors have failed a check */
+#define SHARED_OUTAGE_MS 180000
+#define GATHERED_CHECKS 3 /* the last check waits for so many times the number of `gather` */
 #define SCRAPE_MS 60000
 #define ENOUGH_USUAL 100
 #define SURELY_BAD_PERCENT 25 /* at this success rate, two of two requests fail */
@@ -28,15 +31,22 @@ static const char *judge_of(const struct stage *s, const struct watched *w, cons
                        json_str_or(annotations, "coalmine.dev/judge", "threshold"));
 }
 
-/* ---- the default rules of the built-in metrics ---- */
+/* ---- the metrics whose requests are counted ---- */
 
-static bool counts_requests(const struct stage *s, const struct watched *w,
-                            const struct story_asked *a, const cJSON *metric)
+static bool counts_requests(const struct stage *s, const struct watched *w, const cJSON *metric)
 {
-    const char *name = asked_metric_name(metric);
+    const char *judge = judge_of(s, w, metric);
 
-    return a->counts && starts_with(judge_of(s, w, metric), "threshold") &&
-           (strcmp(name, "request-success-rate") == 0 || strcmp(name, "request-duration") == 0);
+    return starts_with(asked_metric_name(metric), "request-") &&
+           !starts_with(judge, "mann-whitney") && !strstr(judge, "bounds=ignore");
+}
+
+/* The number of `gather` or `min-samples`, or 0. */
+static int64_t minimum_of(const char *judge)
+{
+    const char *word = strstr(judge, strstr(judge, "gather=") ? "gather=" : "min-samples=");
+
+    return word ? strtoll(strchr(word, '=') + 1, NULL, 10) : 0;
 }
 
 /* The requests of which one may be bad within the metric's bounds. */
@@ -47,6 +57,13 @@ static int64_t enough_for(const cJSON *metric)
     return cJSON_IsNumber(min) && min->valuedouble < 100
                ? (int64_t)(100 / (100 - min->valuedouble) + 0.999)
                : ENOUGH_USUAL;
+}
+
+/* The most requests that the last check may wait for. */
+static int64_t most_wanted(const char *judge, const cJSON *metric)
+{
+    return strstr(judge, "gather=") ? GATHERED_CHECKS * minimum_of(judge)
+                                    : 2 * most(enough_for(metric), minimum_of(judge));
 }
 
 static bool has_one_bad_request(const cJSON *metric, const struct story_reading *r)
@@ -72,17 +89,30 @@ static bool is_at_last_check(const struct stage *s, const struct watched *w,
     return weight >= a->last_step || weight + a->step >= 100;
 }
 
-void note_counts_from(const struct stage *s, struct watched *w)
+void note_counts_from(const struct stage *s, struct watched *w, const struct story_asked *a)
 {
     const cJSON *status = status_of(s, w);
     const int64_t failed = json_int(status, "failedChecks", 0);
+    const bool has_all_users = w->seen.users.share[SIDE_CANARY] >= 100;
     struct check_facts *c = &w->checks;
+    const bool gathers_again = a->gather_ms > 0 && has_all_users && !c->has_all_users;
 
     if (json_int(status, "canaryWeight", 0) == 0 && json_int(status, "iterations", 0) == 0)
         c->counts_from_ms = 0;
-    else if (c->counts_from_ms == 0 || failed > c->failed)
+    else if (c->counts_from_ms == 0 || failed > c->failed || gathers_again)
         c->counts_from_ms = stage_now(s);
     c->failed = failed;
+    c->has_all_users = has_all_users;
+}
+
+/* How long after the first step or the last failed check a check may still wait for requests. */
+static ms_t wait_limit_ms(const struct watched *w, const struct story_asked *a)
+{
+    const ms_t usual_ms = w->checks.failed > 0 ? LONG_WAIT_MS : REQUESTS_WAIT_MS;
+
+    if (a->gather_ms == 0)
+        return usual_ms;
+    return json_count(a->metrics) > 1 ? most(a->gather_ms, usual_ms) : a->gather_ms;
 }
 
 bool may_wait_by_clock(const struct stage *s, const struct watched *w, const struct story_asked *a)
@@ -90,18 +120,25 @@ bool may_wait_by_clock(const struct stage *s, const struct watched *w, const str
     const ms_t age_ms = stage_now(s) - w->checks.counts_from_ms;
     const bool is_quiet = s->story->traffic > 0 || a->matches;
 
-    if (w->checks.counts_from_ms == 0 || !w->checks.is_scarce)
+    if (w->checks.counts_from_ms == 0)
         return false;
-    if (is_quiet || is_at_last_check(s, w, a))
-        return age_ms <= REQUESTS_WAIT_MS + a->warm_up_checks * a->interval_ms;
-    return w->checks.failed == 0 && age_ms <= SCRAPE_MS + a->interval_ms;
+    if (w->checks.is_scarce && (is_quiet || a->gather_ms > 0 || w->checks.lacks_minimum ||
+                                is_at_last_check(s, w, a)))
+        return age_ms <= wait_limit_ms(w, a) + a->warm_up_checks * a->interval_ms;
+    return w->checks.is_empty && w->checks.failed == 0 && age_ms <= SCRAPE_MS + a->interval_ms;
+}
+
+bool may_excuse_outage(const struct stage *s, const struct watched *w, const struct story_asked *a)
+{
+    return w->checks.shared_ms > 0 && awaits_approval(s, w, a) &&
+           stage_now(s) - w->checks.shared_ms <=
+               most(SHARED_OUTAGE_MS, a->interval_ms) + (1 + lost_ticks(s)) * a->interval_ms;
 }
 
 /* ---- good, bad or unclear ---- */
 
 static enum quality quality_of_reading(const struct stage *s, const struct watched *w,
-                                       const struct story_asked *a, const cJSON *metric,
-                                       const struct story_reading *r)
+                                       const cJSON *metric, const struct story_reading *r)
 {
     const char *judge = judge_of(s, w, metric), *name = asked_metric_name(metric);
     const struct story_reading old = answers_reading(s, name, w->seen.version[SIDE_PRIMARY]);
@@ -112,7 +149,7 @@ static enum quality quality_of_reading(const struct stage *s, const struct watch
     if (!reading_is_bad(r, metric))
         return starts_with(judge, "threshold") || r->value == old.value ? QUALITY_GOOD
                                                                         : QUALITY_UNCLEAR;
-    if (counts_requests(s, w, a, metric) && has_one_bad_request(metric, r))
+    if (counts_requests(s, w, metric) && has_one_bad_request(metric, r))
         return QUALITY_UNCLEAR;
     if (strstr(judge, " k=") || strstr(judge, "bounds=ignore"))
         return QUALITY_UNCLEAR;
@@ -130,7 +167,7 @@ enum quality quality_of_metrics(const struct stage *s, const struct watched *w,
 
         if (!is_only_observed(s, w, m))
             worst = (enum quality)most(worst, r.requests >= 0 ? QUALITY_UNCLEAR
-                                                              : quality_of_reading(s, w, a, m, &r));
+                                                              : quality_of_reading(s, w, m, &r));
     }
     return worst;
 }
@@ -191,10 +228,7 @@ bool threshold_may_be_reached(const struct stage *s, const struct watched *w,
 
 static bool has_enough_requests(const char *judge, const struct story_reading *r)
 {
-    const char *word = strstr(judge, strstr(judge, "gather=") ? "gather=" : "min-samples=");
-
-    return r->kind == READING_VALUE &&
-           (!word || r->requests < 0 || r->requests >= strtoll(strchr(word, '=') + 1, NULL, 10));
+    return r->kind == READING_VALUE && (r->requests < 0 || r->requests >= minimum_of(judge));
 }
 
 /* A built-in query can see that the primary has got the few requests there were. */
@@ -230,12 +264,23 @@ static void count_check(struct stage *s, struct watched *w, const struct story_a
     }
 }
 
+/* Note since when both versions have been out of bounds. */
+static void note_outage(const struct stage *s, struct watched *w, const cJSON *metric, bool is_bad)
+{
+    const struct story_reading old =
+        answers_reading(s, asked_metric_name(metric), w->seen.version[SIDE_PRIMARY]);
+
+    if (is_bad && old.kind == READING_VALUE && reading_is_bad(&old, metric) &&
+        w->checks.shared_ms == 0)
+        w->checks.shared_ms = stage_now(s);
+}
+
 /* Returns whether the reading is bad. */
 static bool hear_metric(struct stage *s, struct watched *w, const struct story_asked *a,
                         const cJSON *metric, const struct story_reading *r)
 {
     const char *judge = judge_of(s, w, metric);
-    const enum quality quality = quality_of_reading(s, w, a, metric, r);
+    const enum quality quality = quality_of_reading(s, w, metric, r);
     const bool is_enough = has_enough_requests(judge, r);
     const bool warms_up = a->warm_up_checks > 0 && (strcmp(r->metric, "request-duration") == 0 ||
                                                     strcmp(r->metric, METRIC_MEAN_DURATION) == 0);
@@ -243,12 +288,17 @@ static bool hear_metric(struct stage *s, struct watched *w, const struct story_a
                               ? !is_empty_by_chance(s, w, r)
                               : r->kind == READING_VALUE && quality != QUALITY_GOOD;
 
-    count_check(s, w, a, may_fail, quality == QUALITY_BAD && is_enough && !warms_up);
+    note_outage(s, w, metric, quality == QUALITY_BAD);
+    count_check(s, w, a, may_fail,
+                quality == QUALITY_BAD && is_enough && !warms_up && !may_excuse_outage(s, w, a));
     w->checks.is_inexact |=
         may_fail && (!starts_with(judge, "threshold") || strstr(judge, "disaster="));
-    if (counts_requests(s, w, a, metric))
+    w->checks.is_empty = r->kind == READING_NONE;
+    if (counts_requests(s, w, metric)) {
         w->checks.is_scarce =
-            r->kind == READING_NONE || (r->requests >= 0 && r->requests < 2 * enough_for(metric));
+            w->checks.is_empty || (r->requests >= 0 && r->requests < most_wanted(judge, metric));
+        w->checks.lacks_minimum = r->kind == READING_VALUE && !is_enough;
+    }
     w->unread |= r->kind == READING_FAULT;
     if (r->kind != READING_FAULT && (!is_enough || (may_fail && quality == QUALITY_UNCLEAR)))
         w->progress.was_quiet = w->checks.may_wait = true;
@@ -276,6 +326,8 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
         return;
     w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].good += !is_bad;
     w->heard = 0;
+    if (!is_bad)
+        w->checks.shared_ms = 0;
     w->unjudged_ms = 0;
     if (!w->checks.may_wait)
         w->unchecked_ms = 0;
@@ -286,7 +338,7 @@ void threshold_change(struct watched *w, const struct seen *now)
 {
     if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY] ||
         (is_analysing(now) && !is_analysing(&w->seen)))
-        w->checks.bad = 0;
+        w->checks.bad = w->checks.shared_ms = 0;
     if (is_rest(w->seen.phase))
         w->checks.is_inexact = w->checks.may_wait = w->checks.is_scarce = false;
 }

@@ -195,6 +195,10 @@ struct check_facts {
     bool is_inexact; /* a statistical test has had a reading that was not good */
     bool may_wait;   /* a reading since the last whole check may have given no verdict */
     bool is_scarce;  /* the newest reading of a built-in metric had few requests, or none */
+    bool lacks_minimum; /* it had fewer than `gather` or `min-samples` demands */
+    bool is_empty;      /* the newest reading of any metric had no value */
+    bool has_all_users; /* the canary had all traffic when `counts_from_ms` was last looked at */
+    ms_t shared_ms;     /* since when both versions have been out of bounds; 0 = they are not */
     int64_t failed;  /* the status's failed checks, when `counts_from_ms` was set */
     ms_t counts_from_ms; /* the first step, or the last failed check; 0 = no step was taken */
 };

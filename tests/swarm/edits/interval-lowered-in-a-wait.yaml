@@ -5,6 +5,7 @@ world: {replicas: 2, traffic: 30}
 timeline:
   - {at: 5m, deploy: v2}
   - {at: 20m, apply: {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo}, spec: {analysis: {interval: 20s}}}}
-until: 30m
-expect: {states: [{at: 25m, phase: Progressing}, {at: 28m, phase: Failed}]}
+until: 40m
+# The first step is at 6m. max-wait ends at 26m, and the progress deadline at 36m.
+expect: {states: [{at: 35m, phase: Progressing}, {at: 37m, phase: Failed}]}
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/judge.request-success-rate: threshold gather=1000 max-wait=20m}}}

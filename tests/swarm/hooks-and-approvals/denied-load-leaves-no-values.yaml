@@ -1,7 +1,8 @@
 life: v1
-title: a version without its load test keeps its step beyond the deadline
+title: a blue/green version without its load test keeps its step beyond the deadline
 canary:
   analysis:
+    iterations: 3
     webhooks:
       - {name: load, type: rollout, url: "http://load/"}
 metrics: {request-success-rate: {versions: {v2: none}}}
@@ -15,4 +16,4 @@ until: 60m
 expect:
   phase: Succeeded
   states:
-    - {at: 39m, phase: Progressing, failedChecks: 0, canaryWeight: {above: 0}, held: Denied}
+    - {at: 39m, phase: Progressing, failedChecks: 0, held: Denied}

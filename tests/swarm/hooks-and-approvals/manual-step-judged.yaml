@@ -3,7 +3,7 @@ title: a release is judged while it waits for a person
 canary: {provider: istio}
 timeline:
   - {at: 1m, deploy: v2}
-  - {at: 20m, metrics: {request-success-rate: 90}}
+  - {at: 20m, metrics: {request-success-rate: {versions: {v2: 90, default: 100}}}}
 until: 40m
 expect:
   phase: Failed

@@ -3,7 +3,7 @@ title: after a scale from zero, the old pods return as soon as writes are accept
 canary: {provider: kubernetes, progressDeadlineSeconds: 300, analysis: {interval: 20s, threshold: 2, maxWeight: 60, stepWeight: 10}}
 timeline:
 - {at: 79917ms, deploy: v2}
-- {at: 119287ms, metrics: {request-success-rate: {value: 0, requests: 13}}}
+- {at: 119287ms, metrics: {request-success-rate: {versions: {v2: {value: 0, requests: 13}, default: 100}}}}
 - {at: 242070ms, scale: 0}
 - {at: 632068ms, fail: update ReplicaSet, for: 77s}
 - {at: 669970ms, scale: 6}

@@ -5,6 +5,6 @@ world: {replicas: 2}
 timeline:
   - {at: 1m, metrics: {request-success-rate: {versions: {v2: none}}}}
   - {at: 5m, deploy: v2}
-until: 30m
+until: 45m # both tries take max-wait and the progress deadline
 expect: {phase: Failed, promoted: v1, event: too few requests came}
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/judge.request-success-rate: threshold gather=20 max-wait=5m}}}

@@ -1,11 +1,11 @@
 life: v1
-title: the reason names kept connections when the count of a new pod stands still
+title: the reason names kept connections when a new pod gets no further requests
 canary: {provider: kubernetes, analysis: {interval: 1m, threshold: 1, stepWeights: [25, 50]}}
 world: {replicas: 4}
 metrics: {request-success-rate: {versions: {v1: {value: 100, requests: 600}, v2: {value: 100, requests: 5}}}}
 timeline:
   - {at: 5m10s, deploy: v2}
-  - {at: 8m30s, metrics: {request-success-rate: {versions: {v1: {value: 100, requests: 1200}, v2: {value: 100, requests: 5}}}}}
+  - {at: 8m30s, metrics: {request-success-rate: {versions: {v1: {value: 100, requests: 1200}, v2: none}}}}
 until: 15m
 rules: []
 expect: {phase: Failed, event: "had no value: only the old pods have answered requests"}
