@@ -607,7 +607,6 @@ int tune_write_json(struct strbuf *out, const struct tuning *t)
     strbuf_addf(out, ",\"profile\":\"%s\"", whatif_profile(&t->setup->source));
     whatif_write_notes_json(out, t->setup->plan.notes);
     first_errors_write_json(out, &first, &t->setup->source);
-    strbuf_addc(out, ',');
     strbuf_adds(out, ",\"present\":");
     add_results(out, t, t->present);
     strbuf_adds(out, ",\"patch\":");
