@@ -4,7 +4,8 @@
 # Each row is 50 to 75 releases, with a scrape every 15s unless it says otherwise. Its interval is
 # the 95% interval of the percentage that was rolled back. These are measurements: never edit one to
 # fit the model, and fit no constant of the model to them. The operator's built-in metrics used
-# rate() then, as they do with `--comply counted-requests`.
+# rate() then, as they do with `--comply counted-requests`. Rows whose rules the operator no longer
+# has are removed, and not adjusted.
 #
 # For the cases marked (*), the record lacks the threshold, the interval or the pods. They are the
 # values that reproduce the forecasts which were noted before the releases ran.
@@ -58,16 +59,6 @@ test_the_advice_of_tune() {
     service provider=linkerd pods=3 step=2
     seen 93 100 3 5%
     seen 0 7 3 0.1%
-}
-# The model's rule for a gathered rate was written after this row had missed, so only the next case
-# tests that rule afresh.
-test_gathering_20_requests() { # (*)
-    service pods=3 notes='judge.request-success-rate: threshold gather=20'
-    seen 39 64 2 4%
-}
-test_gathering_30_requests() { # (*)
-    service notes='judge.request-success-rate: threshold gather=30'
-    seen 56 79 5 3%
 }
 
 # The cause is not known. A separate Monte Carlo agrees with the forecast.
