@@ -11,11 +11,6 @@
 #include "engine/duration.h"
 #include "engine/least.h"
 
-/* Samples may have stopped for good, so they add at most two minutes. Ticks are not punctual. */
-#define LATE_SAMPLES_MAX_MS (2 * MINUTE_MS + SECOND_MS)
-/* A sample that is taken sooner after a step may not have any of its requests. */
-#define STEP_ARRIVES_MS (10 * SECOND_MS)
-
 /* The store must have seen `part_ms` of the step that began at the wall time `step_ms`. */
 struct needed_step {
     int64_t step_ms;
@@ -50,7 +45,7 @@ static struct store_progress ask_progress(struct op_tick *t, const struct measur
     if (p.behind_ms > harmless_ms) {
         p.until_ms = needed.step_ms + p.behind_ms + needed.part_ms;
     } else if (needed.query && delay.is_measured && age_ms <= LATE_SAMPLES_MAX_MS) {
-        const ms_t recent_ms = age_ms - delay.ms - least(needed.part_ms, STEP_ARRIVES_MS);
+        const ms_t recent_ms = age_ms - delay.ms - store_step_arrives_ms(t->spec);
         const struct store_samples samples =
             store_samples_ask(m->provider, &t->web, clock, needed.query, recent_ms, t->arena);
 
