@@ -51,29 +51,14 @@ static bool has_begun(const struct outlook *o, const struct target_version *targ
     return text_revision(target->revision) == o->status.applied;
 }
 
-/* Check whether the target has a pod template whose release will be a quick revert. */
-static bool will_revert_quickly(const struct outlook *o, const struct target_version *target,
-                                int64_t now_ms)
-{
-    struct rollout r = {.stored = o->status, .release.memory = o->memory, .now_ms = now_ms};
-    cJSON *state = state_parse(o->object);
-    bool ran_lately = false;
-
-    versions_read(state, r.release.versions);
-    json_free(state);
-    for (int i = 0; i < VERSIONS_MAX && !ran_lately; i++) /* few users may read the configs */
-        ran_lately = rollout_ran_lately(&r, &o->canary.spec, text_revision(target->revision),
-                                        r.release.versions[i].configs);
-    return ran_lately;
-}
-
 static enum command_outlook guard_abort(const struct command_context *c, const struct outlook *o,
                                         enum command_outlook outlook, struct command_plan *plan)
 {
     const struct target_version *target = &plan->target;
     const bool is_ahead = *target->revision && !has_begun(o, target);
 
-    if (o->is_quick_revert || (is_ahead && will_revert_quickly(o, target, c->order.now_ms))) {
+    if (o->is_quick_revert ||
+        (is_ahead && outlook_reverts_quickly(o, text_revision(target->revision), c->order.now_ms))) {
         plan->why = "is skipped, because it returns to an earlier version; name it to abort that";
         return COMMAND_SPARED;
     }

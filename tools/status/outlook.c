@@ -167,21 +167,23 @@ static void recall_versions(const struct outlook *o, int64_t now_ms, struct prom
     }
 }
 
-/*
- * Check whether the running release returns to a recently promoted version, and so skips the
- * analysis. Returns false in phase Waiting, where the status still names the previous release.
- */
-static bool is_quick_revert(const struct outlook *o, int64_t now_ms)
+bool outlook_reverts_quickly(const struct outlook *o, revision_t target, int64_t now_ms)
 {
     struct rollout r = {.stored = o->status, .release.memory = o->memory, .now_ms = now_ms};
+    bool ran_lately = false;
     cJSON *state;
 
-    if (!phase_moves(o->status.phase) || o->status.phase == PHASE_WAITING)
+    /* In phase Waiting, the status still names the previous release. */
+    if (target == 0 && (!phase_moves(o->status.phase) || o->status.phase == PHASE_WAITING))
         return false;
     state = state_parse(o->object);
     versions_read(state, r.release.versions);
     json_free(state);
-    return urgency_of(&r, &o->canary.spec, NULL) == URGENCY_QUICK_REVERT;
+    if (target == 0)
+        return urgency_of(&r, &o->canary.spec, nullptr) == URGENCY_QUICK_REVERT;
+    for (int i = 0; i < VERSIONS_MAX && !ran_lately; i++) /* few users may read the configs */
+        ran_lately = rollout_ran_lately(&r, &o->canary.spec, target, r.release.versions[i].configs);
+    return ran_lately;
 }
 
 static int foresee(struct outlook *o, int64_t now_ms)
@@ -503,7 +505,7 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     o->by_person = is_promoted_by_person(o);
     o->canary.spec.pods = pod_total_of_record(o->record);
     read_weight(o);
-    o->is_quick_revert = is_quick_revert(o, options->now_ms);
+    o->is_quick_revert = outlook_reverts_quickly(o, 0, options->now_ms);
     find_open_gates(o, options->gates);
     o->holder = holder_find(o, options->now_ms);
     o->failure = o->status.phase == PHASE_FAILED ? o->holder.sentence : NULL;
