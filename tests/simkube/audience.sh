@@ -79,6 +79,10 @@ test_4_the_offered_approval_is_for_one_version() {
     until_true status_has manual 'coalmine approve'
     read -ra second <<<"$(grep -o 'approve default/manual.*' "$out")"
     exits 1 "$coalmine" "${first[@]}" --wait
+    for weight in '' 2O 0; do
+        exits 2 "$coalmine" approve manual --revision "${second[3]%@*}@$weight"
+        says 'must be HASH or HASH@WEIGHT'
+    done
     exits 0 "$coalmine" "${second[@]}" --wait
 }
 

@@ -213,6 +213,16 @@ static void connect_and_steer(struct steering *s, struct kube_config *config,
     }
 }
 
+/* Does the value lack an `@`, or have a release before it and a weight after it? */
+static bool is_revision(const char *value)
+{
+    struct arena *arena = or_abort(arena_new_small(0));
+    const bool is_valid = !strchr(value, '@') || approval_parse(arena, value).step > 0;
+
+    arena_free(arena);
+    return is_valid;
+}
+
 static int check_usage(const struct args *args)
 {
     const bool promotes = is_command(args, "promote");
@@ -224,6 +234,8 @@ static int check_usage(const struct args *args)
         return rc;
     if (args_has(args, "revision") && args->value_count != 1)
         return usage_error(args, "--revision is for one release, so give one name");
+    if (!is_revision(args_get(args, "revision", "")))
+        return usage_error(args, "--revision must be HASH or HASH@WEIGHT, with a weight above 0");
     if (promotes && args->value_count == 0 && !args_has(args, "yes") && !isatty(STDIN_FILENO))
         return usage_error(args, "there is no terminal to confirm this; add --yes");
     return EXIT_YES;
@@ -270,7 +282,7 @@ static const struct option_spec options[] = {
     {.name = "namespace", .letter = 'n', .value = "NAME", .fallback = "the context's"},
     {.name = "reason", .letter = 'm', .value = "TEXT"},
     {.name = "who", .value = "NAME", .fallback = "user@host"},
-    {.name = "revision", .value = "HASH", .fallback = "the target's"},
+    {.name = "revision", .value = "HASH[@WEIGHT]", .fallback = "the target's"},
     {.name = "wait"},
     {.name = "timeout", .value = "DURATION", .fallback = "5s, or 30s with --wait"},
     OUTPUT_OPTION("text|json"),
