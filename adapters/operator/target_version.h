@@ -30,6 +30,9 @@ bool target_version_is_unseen(const struct target_version *version, const cJSON 
 bool revision_is_held_restart(const char *revision, const cJSON *canary);
 struct target_version target_version_read_with_configs(struct kube_client *kube,
                                                        const cJSON *canary);
+/* The same, with the objects from `source`. */
+struct target_version target_version_read_from(const struct object_reader *source,
+                                               const cJSON *canary);
 
 /*
  * Hash the two parts of a release name, TARGET or TARGET.CONFIGS. The name may come from

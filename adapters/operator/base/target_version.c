@@ -34,6 +34,7 @@ struct target_seen target_seen_read(const cJSON *state)
 
 struct reading {
     struct kube_client *kube;
+    const struct object_reader *source; /* if it is set, it replaces `kube` */
     const cJSON *target; /* if it is at hand, nothing is requested */
     struct strbuf images;
     bool has_no_replicas;
@@ -46,11 +47,14 @@ static int get_object(void *self, const struct resource *resource, const char *n
     struct reading *r = self;
     struct kube_error unused;
     const cJSON *container;
-    const int code = r->target ? 0 : kube_get(r->kube, resource, ns, name, ret_object, &unused);
+    int code = 0;
 
     if (r->target)
         *ret_object = build_copy(r->target);
-    (void)reterr_text;
+    else if (r->source)
+        code = r->source->get(r->source->self, resource, ns, name, ret_object, reterr_text);
+    else
+        code = kube_get(r->kube, resource, ns, name, ret_object, &unused);
     r->has_failed |= code != 0 && code != -ENOENT;
     if (code != 0 || r->images.len > 0)
         return code;
@@ -131,6 +135,12 @@ struct target_version target_version_read_with_configs(struct kube_client *kube,
                                                        const cJSON *canary)
 {
     return read_version((struct reading){.kube = kube}, canary, true);
+}
+
+struct target_version target_version_read_from(const struct object_reader *source,
+                                               const cJSON *canary)
+{
+    return read_version((struct reading){.source = source}, canary, true);
 }
 
 /* ---- comparing it with the status ---- */
