@@ -17,6 +17,11 @@ struct spreadsheet_cell {
 
 bool cell_is(const struct spreadsheet_cell *c, const char *word); /* without regard to case */
 
+/* Is the cell only digits, with at most one point? Such a cell is a number. */
+bool cell_is_plain_number(const struct spreadsheet_cell *c);
+/* Does the cell start like 2026-03 or 3/4? Such a cell is no number, duration or clock time. */
+bool cell_starts_as_date(const struct spreadsheet_cell *c);
+
 /* What one number says about the decimal sign of its file. */
 enum decimal_sign {
     DECIMAL_UNSEEN,             /* 12 */

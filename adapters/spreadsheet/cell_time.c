@@ -285,12 +285,20 @@ static bool take_named_date(struct reader *r, int *ret_year, int *ret_month, int
     return month < 12 && take_year(r, ret_year);
 }
 
+/* A month's name begins the date, or follows a day of up to two digits and one separator. */
+static bool may_name_month(const struct reader *r)
+{
+    return r->end - r->s >= 4 && (!is_digit(r->s[0]) || is_letter(r->s[2]) || is_letter(r->s[3]));
+}
+
 static bool to_days(int year, int month, int day, int64_t *ret_days)
 {
+    static const int shortest[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
+
     if (month < 1 || month > 12 || day < 1)
         return false;
     *ret_days = days_from_date(year, month, day);
-    return *ret_days < days_from_date(month < 12 ? year : year + 1, month % 12 + 1, 1);
+    return day <= shortest[month - 1] || (month == 2 && *ret_days < days_from_date(year, 3, 1));
 }
 
 /*
@@ -323,7 +331,7 @@ static bool take_date(struct reader *r, enum date_order order, struct cell_time 
     bool brief;
     char sign;
 
-    if (take_named_date(&named, &year, &month, &day)) {
+    if (may_name_month(r) && take_named_date(&named, &year, &month, &day)) {
         *r = named;
         t->yearless = year == 0;
         return to_days(t->yearless ? 2000 : year, month, day, ret_days); /* a leap year */
@@ -447,7 +455,10 @@ bool cell_time(const struct spreadsheet_cell *c, char decimal, enum date_order o
 
     if (compact(&digits, ret_time) && digits.s == digits.end)
         return true;
-    if (cell_number(c, decimal, &t.seconds)) {
+    if (cell_starts_as_date(c)) {
+        if (!dated(c, order, &t))
+            return false;
+    } else if (cell_number(c, decimal, &t.seconds)) {
         if (!num_is_finite(t.seconds))
             return false;
         if (t.seconds >= EPOCH_SECONDS_MIN) { /* since 1970, in s, ms, µs or ns */

@@ -10,24 +10,31 @@ void rows_init(struct rows *r, const char *text, size_t len, char separator)
 /* Bytes of a blank at `s`, or 0; a tab that separates is none. */
 static size_t blank_at(const char *s, size_t len, char separator)
 {
-    if (len > 0 && (*s == ' ' || (*s == '\t' && separator != '\t')))
-        return 1;
+    if (len == 0)
+        return 0;
+    if (!(*s & 0x80))
+        return *s == ' ' || (*s == '\t' && separator != '\t');
     if (len >= 2 && memcmp(s, "\xc2\xa0", 2) == 0)
         return 2;
     return len >= 3 && (memcmp(s, "\xe2\x80\xaf", 3) == 0 || memcmp(s, "\xef\xbb\xbf", 3) == 0) ? 3
                                                                                                 : 0;
 }
 
+static bool is_visible(char c)
+{
+    return c > ' ' && !(c & 0x80);
+}
+
 static void trim(struct spreadsheet_cell *c, char separator)
 {
     size_t n;
 
-    while ((n = blank_at(c->s, c->len, separator)) > 0) {
+    while (c->len > 0 && !is_visible(*c->s) && (n = blank_at(c->s, c->len, separator)) > 0) {
         c->s += n;
         c->len -= n;
         c->col += (uint32_t)n;
     }
-    while (c->len > 0) {
+    while (c->len > 0 && !is_visible(c->s[c->len - 1])) {
         n = blank_at(c->s + c->len - 1, 1, separator);
         if (n == 0 && c->len >= 2)
             n = blank_at(c->s + c->len - 2, 2, separator) == 2 ? 2 : 0;
@@ -42,6 +49,21 @@ static void trim(struct spreadsheet_cell *c, char separator)
 static bool at_end(const struct rows *r)
 {
     return r->at >= r->len || r->text[r->at] == '\n' || r->text[r->at] == '\r';
+}
+
+/* Return the offset of the next separator or end of a line. */
+static size_t cell_end(const struct rows *r)
+{
+    static const bool may_end[256] = {
+        ['\t'] = true, ['\n'] = true, ['\r'] = true, [','] = true, [';'] = true};
+    const char *at = r->text + r->at, *const end = r->text + r->len;
+
+    for (;; at++) {
+        while (at < end && !may_end[(unsigned char)*at])
+            at++;
+        if (at == end || *at == r->separator || *at == '\n' || *at == '\r')
+            return (size_t)(at - r->text);
+    }
 }
 
 /* The closing quote of the one at `from`, or the end of the text. */
@@ -75,7 +97,8 @@ static struct spreadsheet_cell next_cell(struct rows *r, size_t line_start, bool
     struct spreadsheet_cell c;
     size_t start = r->at, n, close;
 
-    while ((n = blank_at(r->text + r->at, r->len - r->at, r->separator)) > 0)
+    while (r->at < r->len && !is_visible(r->text[r->at]) &&
+           (n = blank_at(r->text + r->at, r->len - r->at, r->separator)) > 0)
         r->at += n;
     *ret_quoted = false;
     if (r->at < r->len && r->text[r->at] == '"' && !r->unpaired) {
@@ -95,8 +118,7 @@ static struct spreadsheet_cell next_cell(struct rows *r, size_t line_start, bool
             }
         }
     }
-    while (!at_end(r) && r->text[r->at] != r->separator)
-        r->at++;
+    r->at = cell_end(r);
     c = (struct spreadsheet_cell){r->text + start, r->at - start,
                                   (uint32_t)(start - line_start) + 1};
     trim(&c, r->separator);

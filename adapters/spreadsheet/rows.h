@@ -24,6 +24,7 @@ struct row_cells {
     bool comment;
 };
 
+/* `separator` is a tab, a semicolon or a comma. */
 void rows_init(struct rows *r, const char *text, size_t len, char separator);
 /* The next row; false at the end. Lines end with LF, CRLF or CR, but not within quotes. */
 bool rows_next(struct rows *r, struct row_cells *ret_row);

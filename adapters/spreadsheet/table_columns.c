@@ -85,19 +85,38 @@ static void note_text(const struct reading *r, struct column_kind *k,
     k->last_text = *c;
 }
 
+/* Can the size of a further number still change how the column is read? */
+static bool size_matters(const struct reading *r, const struct column_kind *k)
+{
+    return k->epochs == k->numbers || (k->grows && !r->columns.key_named) ||
+           (!k->exceeds_one && r->form->unit == TABLE_PERCENT);
+}
+
+/* Check whether a cell is a number, and note its size if that matters. */
+static bool note_number(const struct reading *r, struct column_kind *k,
+                        const struct spreadsheet_cell *c)
+{
+    double number;
+
+    if (!size_matters(r, k) && cell_is_plain_number(c))
+        return true;
+    if (!cell_is_number(c, &number))
+        return false;
+    k->grows = k->numbers == 0 || (k->grows && number > k->last);
+    k->epochs += is_epoch(number) || is_epoch(number / 1000);
+    k->exceeds_one = k->exceeds_one || (number > SHARE_MAX && !is_share_with_comma(c));
+    k->last = number;
+    return true;
+}
+
 static void note_cell(const struct reading *r, struct column_kind *k,
                       const struct spreadsheet_cell *c)
 {
     struct cell_time t;
-    double number;
 
     if (cell_is_gap(c))
         return;
-    if (cell_is_number(c, &number)) {
-        k->grows = k->numbers == 0 || (k->grows && number > k->last);
-        k->epochs += is_epoch(number) || is_epoch(number / 1000);
-        k->exceeds_one = k->exceeds_one || (number > SHARE_MAX && !is_share_with_comma(c));
-        k->last = number;
+    if (note_number(r, k, c)) {
         k->numbers++;
         k->values++;
         k->filled++;
@@ -125,6 +144,13 @@ static void widen(struct survey *s, uint32_t width)
         s->columns[s->width++] = (struct column_kind){0};
 }
 
+/* Of a column that the header names as the times, it only matters whether it has only dates. */
+static bool is_settled(const struct reading *r, const struct survey *s, uint32_t column)
+{
+    return r->columns.key_named && column == r->columns.key &&
+           s->columns[column].dates < s->columns[column].filled;
+}
+
 static void look(struct reading *r, struct survey *s)
 {
     struct rows start = r->rows;
@@ -136,7 +162,8 @@ static void look(struct reading *r, struct survey *s)
             continue;
         widen(s, r->row.count);
         for (uint32_t i = 0; i < r->row.count; i++)
-            note_cell(r, &s->columns[i], &r->row.cells[i]);
+            if (!is_settled(r, s, i))
+                note_cell(r, &s->columns[i], &r->row.cells[i]);
         s->rows++;
     }
     r->rows = start;

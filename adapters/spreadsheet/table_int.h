@@ -32,7 +32,7 @@ struct reading {
     enum date_order order;
     /* what the whole table says about its spelling; lines, 0 = none */
     uint32_t point_line, comma_line, doubt_line, split_line;
-    struct spreadsheet_cell doubt, split, date;
+    struct spreadsheet_cell doubt, split, date, last_date;
     uint32_t date_line;
     bool no_order[DATE_ORDERS], dates_differ;
     bool narrow; /* a row has no more cells than there are names */

@@ -55,7 +55,8 @@ struct spreadsheet_cell table_value_of(const struct reading *r, const struct spr
 {
     struct spreadsheet_cell number;
     const struct spreadsheet_cell unit = cell_unit(c, &number);
-    const double factor = number.len > 0 ? table_unit_factor(r->form->unit, unit.s, unit.len) : 0;
+    const double factor =
+        number.len > 0 && unit.len > 0 ? table_unit_factor(r->form->unit, unit.s, unit.len) : 0;
 
     if (ret_factor)
         *ret_factor = factor;
