@@ -56,7 +56,7 @@ static bool parse(struct loader *l, struct arena *arena, const struct export_for
 {
     struct series_error error = {0};
     size_t len;
-    const char *bytes = loader_file(l, arena, e->node, e->path, &len, &e->path);
+    const char *bytes = loader_file(l, e->node, e->path, &len, &e->path);
     int rc;
 
     if (!bytes)
@@ -103,6 +103,8 @@ bool export_file_read(struct loader *l, const struct export_form *form, struct m
             e->samples = known->samples;
             return true;
         }
+    if (arena_is_half_full(files->arena))
+        return parse(l, l->arena, form, e);
     if (!parse(l, files->arena, form, e))
         return false;
     known = arena_alloc(files->arena, sizeof *known);
