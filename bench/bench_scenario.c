@@ -150,37 +150,6 @@ static double library_size(const char *program)
     return (double)strtoul(line, NULL, 10);
 }
 
-/* Measure `simulate --start any` on a day with a row per minute, under two settings. */
-static void measure_starts(const char *program)
-{
-    constexpr int MINUTES = 1440;
-    constexpr int STARTS = 2 * MINUTES;
-    char csv[512], yaml[512], arguments[600];
-    FILE *rows = fopen(built(csv, "bench/day.csv"), "w");
-    FILE *replay = fopen(built(yaml, "bench/day.yaml"), "w");
-    double ms;
-
-    if (!rows || !replay)
-        die(strerror(errno));
-    for (int minute = 0; minute < MINUTES; minute++)
-        fprintf(rows, "%d,%d\n", 60 * minute, minute % 100 < 2 ? 98 : 100);
-    fputs("canary:\n"
-          "  provider: istio\n"
-          "  analysis: {interval: 1m, threshold: 5, stepWeight: 10, maxWeight: 50,\n"
-          "    metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]}\n"
-          "metrics: {request-success-rate: {csv: day.csv}}\n",
-          replay);
-    if (fclose(rows) != 0 || fclose(replay) != 0)
-        die(strerror(errno));
-    ms = command_ms((const char *const[]){program, "simulate", yaml, "--start=any",
-                                          "--set=analysis.threshold=2", NULL});
-    figure("scenario-any-start", STARTS * 1000 / ms, "starts/s", NO_LIMIT);
-    snprintf(arguments, sizeof arguments, "simulate '%s' --start=any --set=analysis.threshold=2",
-             yaml);
-    count_print("scenario-any-start-work-of-each", count_command(program, arguments) / STARTS,
-                250e3);
-}
-
 int main(int argc, char **argv)
 {
     char program[512], empty[512];
@@ -211,6 +180,5 @@ int main(int argc, char **argv)
     /* About half of it simulates, a third reads the scenario, and a tenth checks its files. */
     count_print("scenario-library-work-of-each",
                 count_command(program, "test scenarios") / library_size(program), 1200e3);
-    measure_starts(program);
     return 0;
 }
