@@ -54,16 +54,33 @@ static void write_releases(int size)
     fclose(f);
 }
 
-static void write_canaries(int size)
+static void add_canaries(FILE *f, int count)
 {
-    FILE *f = create("canaries", size);
-
-    for (int i = 0; i < 40 * size; i++)
+    for (int i = 0; i < count; i++)
         fprintf(f,
                 "---\napiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: c%d, "
                 "namespace: test}\nspec: {provider: istio, targetRef: {apiVersion: apps/v1, kind: "
                 "Deployment, name: c%d}, service: {port: 80}, %s}}\n",
                 i, i, analysis);
+}
+
+static void write_canaries(int size)
+{
+    FILE *f = create("canaries", size);
+
+    add_canaries(f, 40 * size);
+    fclose(f);
+}
+
+/* One scenario with 100 and with 1,000 Canaries, and with expectations for each. */
+static void write_fleet(int size)
+{
+    FILE *f = create("fleet", size);
+
+    add_canaries(f, 100 * size);
+    fputs("---\nmetrics: {request-success-rate: 99.5}\n"
+          "expect: {phase: Succeeded, maxWeight: 50}\n",
+          f);
     fclose(f);
 }
 
@@ -209,6 +226,7 @@ int main(void)
         write_gate(size);
         write_releases(size);
         write_canaries(size);
+        write_fleet(size);
         write_ingresses(size);
         write_blue_greens(size);
         write_findings("before", size);
@@ -220,6 +238,7 @@ int main(void)
     grow("growth-timeline", "simulate @/gate#.yaml");
     grow("growth-database", "simulate @/releases#.yaml --db @/run#.db");
     grow("growth-page", "report @/run#.db --html -o @/run#.html");
+    grow("growth-scenario-canaries", "test @/fleet#.yaml");
     grow("growth-check", "check @/canaries#.yaml");
     grow("growth-check-folders", "check @/folders#");
     grow("growth-check-blue-green", "check @/blue-greens#.yaml");

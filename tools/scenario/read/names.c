@@ -112,15 +112,15 @@ static void check_changed_hooks(struct loader *l)
 {
     const struct node *hooks = node_get(l->root, "hooks"),
                       *canaries = node_get(l->root, "canaries");
+    const char *names[NAMES_MAX + 1] = {NULL};
+    size_t count = 0;
 
+    for (size_t i = 0; i < l->canaries.count; i++)
+        count = collect_names(draft_at(l, i), NAME_HOOK, names, count);
     for (size_t i = 0; i < l->canaries.count; i++) {
         struct canary_draft *c = draft_at(l, i);
         const struct hook_draft *drafts = c->hooks.items;
-        const char *names[NAMES_MAX + 1] = {NULL};
-        size_t count = 0;
 
-        for (size_t k = 0; k < l->canaries.count; k++)
-            count = collect_names(draft_at(l, k), NAME_HOOK, names, count);
         for (size_t k = 0; k < c->hooks.count && count < NAMES_MAX; k++)
             if (!is_one_of(drafts[k].name, names) && !node_get(hooks, drafts[k].name) &&
                 !node_get(node_get(node_get(canaries, c->name), "hooks"), drafts[k].name) &&
