@@ -52,6 +52,19 @@ static struct reasons reasons_of(const struct spec *spec)
     return r;
 }
 
+/* Can errors prolong a wait? No wait follows the check that reaches the threshold. */
+static bool may_wait_long(const struct spec *spec, const struct reasons *r, int32_t failed_checks)
+{
+    return failed_checks > 0 && spec->analysis.threshold > 1 && r->has_errors && r->has_usual;
+}
+
+ms_t request_waits_limit_ms(const struct spec *spec, int32_t failed_checks)
+{
+    const struct reasons r = reasons_of(spec);
+
+    return most(r.wait_ms, may_wait_long(spec, &r, failed_checks) ? COUNTED_LONG_WAIT_MS : 0);
+}
+
 /* Add `count` waits that end after `limit_ms`. The first interval of each is an ordinary one. */
 static void add(struct request_waits *w, const struct spec *spec, int64_t count, ms_t limit_ms)
 {
@@ -89,7 +102,7 @@ struct request_waits request_waits_longest(const struct spec *spec, int32_t fail
     /* The check that reaches the threshold ends the release, so no wait follows it. */
     const int64_t failures = most(least(failed_checks, spec->analysis.threshold - 1), 0);
     const int64_t starts = 1 + (spec->analysis.mirror && pace_has_weights(spec));
-    const bool has_long_wait = failures > 0 && r.has_errors && r.has_usual;
+    const bool has_long_wait = may_wait_long(spec, &r, failed_checks);
     const ms_t window_ms = counted_longest_window_wait_ms(spec);
     const ms_t wait_ms = most(r.wait_ms, window_ms);
     struct request_waits w = {0};

@@ -6,7 +6,7 @@
 
 enum wanted_verdict { WANTED_GOOD, WANTED_BAD, WANTED_TOO_FEW, WANTED_DISASTER };
 
-/* Does the metric's statistical test compare the canary with the primary, and not with bounds? */
+/* Does the metric compare the canary with the primary, and not with bounds? */
 bool metric_is_compared(const struct metric_spec *m);
 /* The bounds that apply to one kind of query (`what`) of a metric. */
 struct threshold_range metric_bounds_for(const struct metric_spec *m, enum metric_ask what);

@@ -67,7 +67,8 @@ uint64_t annotation_facts(const struct move *m)
     const struct status *was = &m->before->world.stored;
     uint64_t facts = 0;
 
-    if (m->spec->rolls_back_at_once && was->failed_checks + 1 >= m->spec->analysis.threshold)
+    if ((m->facts & MOVE_FAILED) && m->spec->rolls_back_at_once &&
+        was->failed_checks + 1 >= m->spec->analysis.threshold)
         facts |= MOVE_LAST_CHANCE;
     if (pace_is_watching(m->spec, was) && m->before->world.canary_weight == WEIGHT_TOTAL &&
         !primary_is_still_down(m))
@@ -264,12 +265,12 @@ static bool has_rollback_hook(const struct analysis_spec *an)
 void claim_git_revert(struct claiming *c)
 {
     const struct question missing = {
-        .without = MOVE_UNREAD,
+        .without = MOVE_UNREAD | MOVE_TOO_FEW, /* such a release is tried again */
         .move = {.need = MOVE_ROLLED_BACK | MOVE_WAS_ANALYSED | MOVE_HAS_FAILED,
                  .never = MOVE_ASKS_GIT | MOVE_CALLED_BACK}};
     /* A rollback webhook does not wait for a failed check whose save was lost. */
     const struct question called_back = {
-        .without = MOVE_UNREAD | MOVE_CALL_FAILED,
+        .without = missing.without | MOVE_CALL_FAILED,
         .move = {.need = missing.move.need | MOVE_CALLED_BACK, .never = MOVE_ASKS_GIT}};
     const char *unnoticed = "a failed version can stay in Git unnoticed";
     const struct question unfair = {.move = {.need = MOVE_ASKS_GIT, .never = MOVE_HAS_FAILED}};

@@ -23,6 +23,9 @@ struct claiming {
     int64_t ticks_max;          /* the engine's own limit, in ticks; 0 = none */
 };
 
+/* A claim's why_no_story if prove_story_needs_clock(). */
+#define CLAIM_NEEDS_CLOCK "it needs a lack of requests, and a replay would wait for them first"
+
 struct claim_maker {
     const char *id;
     void (*make)(struct claiming *c);

@@ -161,7 +161,6 @@ static void forget_counts(struct prove_state *state, const struct spec *spec)
     count_fold(state, TALLY_FAILED, early, early.high);
     count_fold(state, TALLY_UNREAD, any, 0);
     count_fold(state, TALLY_UNJUDGED, any, 0);
-    count_fold(state, TALLY_GATHERED, any, 0);
     memset(state->rollout.release.judges, 0, sizeof state->rollout.release.judges);
     state->rollout.stored = state->world.stored;
 }

@@ -2,13 +2,14 @@
 #ifndef COALMINE_SIM_PROVE_FORK_H
 #define COALMINE_SIM_PROVE_FORK_H
 
-#include "sim/prove/move.h"
+#include "sim/prove/key.h"
 #include "sim/prove/set.h"
 
 /* Starts zeroed, apart from what the caller sets. */
 struct forking {
     uint32_t mishaps;    /* the most mishaps that one move may have */
     bool keeps_evidence; /* keep the sums of statistical tests, which a counterexample needs */
+    const struct count_range *ranges; /* if the state's counts are folded, their ranges; or NULL */
     /*
      * Called for each finished move, which it may change. Only key_size() bytes of the move's state
      * are set. Return false to stop.

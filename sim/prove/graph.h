@@ -21,8 +21,12 @@ struct graph_label {
     struct move_delay delay;
     int32_t counts[TALLY_KINDS];
     int32_t weight; /* the canary's weight before or after the move, whichever is greater */
-    int32_t unused; /* fills the padding, because labels are compared byte by byte */
+    /* As in struct move. They are this wide because labels are compared byte by byte. */
+    uint32_t at_last, before_last;
 };
+
+static_assert(sizeof(struct graph_label) == offsetof(struct graph_label, before_last) + 4,
+              "a label has no padding");
 
 struct graph_edge {
     uint32_t to, label;

@@ -10,9 +10,12 @@
 
 #include "sim/prove/move.h"
 
-enum count_kind { TALLY_FAILED, TALLY_UNREAD, TALLY_UNJUDGED, TALLY_GATHERED, TALLY_KINDS };
+enum count_kind { TALLY_FAILED, TALLY_UNREAD, TALLY_UNJUDGED, TALLY_KINDS };
 
-/* The engine treats the values from `low` to `high` alike, and `high` stands for all of them. */
+/*
+ * The engine treats the values from `low` to `high` alike, and `high` stands for all of them. Only
+ * a failed or unread check tells `high` from the others, so fork.c tries such a check with both.
+ */
 struct count_range {
     int32_t low, high;
 };
@@ -28,8 +31,6 @@ static inline int32_t count_get(const struct prove_state *s, enum count_kind kin
         return s->rollout.failed_unsaved > s->world.stored.failed_checks
                    ? s->rollout.failed_unsaved
                    : s->world.stored.failed_checks;
-    if (kind == TALLY_GATHERED)
-        return 0;
     return kind == TALLY_UNREAD ? s->rollout.release.memory.unread_checks
                                 : s->rollout.release.unjudged;
 }
@@ -57,7 +58,7 @@ static inline void count_fold(struct prove_state *s, enum count_kind kind, struc
     } else if (kind == TALLY_UNREAD) {
         unread_fold(&r->release.memory, range, value);
         unread_fold(&s->world.memory, range, value);
-    } else if (kind == TALLY_UNJUDGED) {
+    } else {
         r->release.unjudged = (uint16_t)count_folded(r->release.unjudged, range, value);
         r->unjudged_kept = (uint16_t)count_folded(r->unjudged_kept, range, value);
     }

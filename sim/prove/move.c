@@ -3,13 +3,12 @@
 #include <string.h>
 
 #include "engine/calendar.h"
-#include "engine/counted.h"
 #include "engine/facts.h"
 #include "engine/pace.h"
 #include "sim/prove/annotations.h"
+#include "sim/prove/metric_replies.h"
 #include "sim/run.h"
 #include "sim/sets.h"
-#include "sim/verdict.h"
 
 /* ---- the world ---- */
 
@@ -173,34 +172,6 @@ static uint32_t pod_replies(const struct move *m)
            (side_asked(m) == ON_CANARY && deviates(m->spec, REACT_AT_ONCE) ? REPLY(EVICTED) : 0);
 }
 
-static enum wanted_verdict wanted_by(enum reply_kind kind)
-{
-    if (kind == REPLY_DISASTER)
-        return WANTED_DISASTER;
-    return kind == REPLY_NO ? WANTED_BAD : kind == REPLY_TOO_FEW ? WANTED_TOO_FEW : WANTED_GOOD;
-}
-
-static bool value_for(const struct move *m, enum reply_kind kind, double *ret_value)
-{
-    return verdict_value(&m->spec->analysis.metrics[m->ask.index], (enum metric_ask)m->ask.metric,
-                         wanted_by(kind), ret_value);
-}
-
-static uint32_t if_possible(const struct move *m, enum reply_kind kind)
-{
-    double value;
-
-    return value_for(m, kind, &value) ? 1u << kind : 0;
-}
-
-static uint32_t metric_replies(const struct move *m)
-{
-    if (m->ask.kind == ASK_METRICS_OPEN)
-        return REPLY(YES) | REPLY(UNREAD);
-    return if_possible(m, REPLY_YES) | if_possible(m, REPLY_NO) | if_possible(m, REPLY_TOO_FEW) |
-           if_possible(m, REPLY_DISASTER) | REPLY(NO_VALUE) | REPLY(UNREAD);
-}
-
 /* A crash before an effect leaves the same behind as one after the effect before it, or one at the
  * first ask. */
 static uint32_t mishap_replies(const struct move *m, enum ask_role role)
@@ -243,10 +214,8 @@ static bool must_refuse(const struct move *m)
 
 struct prove_reply move_reply_of(const struct move *m, enum reply_kind kind)
 {
-    double value = 0;
+    const double value = m->ask.kind == ASK_METRIC ? metric_reply_value(m, kind) : 0;
 
-    if (m->ask.kind == ASK_METRIC && (1u << kind & (REPLY(YES) | REPLY(NO) | REPLY(TOO_FEW))))
-        value_for(m, kind, &value);
     return (struct prove_reply){m->ask.kind, (uint8_t)(must_refuse(m) ? REPLY_REFUSED : kind),
                                 m->ask.index, value};
 }
@@ -403,35 +372,6 @@ static void answer_hook(struct move *m, bool yes, struct answer *out)
     m->approved |= (uint64_t)yes << m->ask.index;
 }
 
-static void answer_metric(struct move *m, const struct prove_reply *reply, struct answer *out)
-{
-    static const uint64_t facts[REPLY_KIND_COUNT] = {[REPLY_NO] = MOVE_BAD,
-                                                     [REPLY_DISASTER] = MOVE_BAD,
-                                                     [REPLY_NO_VALUE] = MOVE_BAD,
-                                                     [REPLY_UNREAD] = MOVE_UNREAD,
-                                                     [REPLY_TOO_FEW] = MOVE_TOO_FEW};
-    enum reply_kind kind = (enum reply_kind)reply->kind;
-
-    out->outcome = kind == REPLY_UNREAD     ? OUTCOME_FAILED
-                   : kind == REPLY_NO_VALUE ? OUTCOME_NO_VALUE
-                                            : OUTCOME_OK;
-    if (m->ask.kind == ASK_METRIC) {
-        const struct metric_spec *metric = &m->spec->analysis.metrics[m->ask.index];
-
-        out->value = reply->value;
-        verdict_feed(metric, wanted_by(kind), out);
-        out->primary_is_quiet = m->ask.flag && kind == REPLY_TOO_FEW;
-        if (kind == REPLY_NO_VALUE && judge_counts(&metric->judge))
-            out->primary_requests = UINT32_MAX; /* so an A/B test does not wait for its testers */
-        if (metric->observe_only)
-            return;
-        m->measured = true;
-        if (kind == REPLY_YES && !(m->facts & MOVE_GOOD) && if_possible(m, REPLY_NO))
-            m->facts |= MOVE_GOOD;
-    }
-    m->facts |= facts[kind];
-}
-
 static void answer_mishap(struct move *m, enum reply_kind kind, struct answer *out)
 {
     static const uint8_t outcomes[REPLY_KIND_COUNT] = {
@@ -516,7 +456,7 @@ void move_reply(struct move *m, const struct prove_reply *reply)
     else if (role == ROLE_HOOK)
         answer_hook(m, kind == REPLY_YES, &answer);
     else if (role == ROLE_METRIC)
-        answer_metric(m, reply, &answer);
+        metric_reply_answer(m, reply, &answer);
     else
         perform(m, &answer);
     if (kind == REPLY_CRASH) {
@@ -672,11 +612,6 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
     m->facts = facts_before(before, spec);
     m->mishaps = move_is_mishap(before, cause);
     r->now_ms = 0; /* the prover's time may go back, which the engine's never does */
-    /*
-     * So only its count says how long a check has gathered. The rules of engine/counted.h do not
-     * apply to a check of age 0, and clocked.h adds their waits.
-     */
-    r->release.gathering.since_ms = counted_is_used(spec) ? now_ms : 0;
     /* The key has no copy of the status, but a tick that cannot load it still knows its phase. */
     r->stored.phase = r->status.phase = before->world.stored.phase;
     if (cause == BY_LOST_PODS)

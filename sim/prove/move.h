@@ -68,7 +68,9 @@ enum reply_kind {
     /* metrics */
     REPLY_NO_VALUE,
     REPLY_UNREAD,
-    REPLY_TOO_FEW, /* too few requests for a statistical test */
+    REPLY_TOO_FEW, /* fewer requests than min-samples, or than a statistical test needs */
+    REPLY_QUIET,   /* neither version has a request, and the clock has ended the wait for one */
+    REPLY_WAITS,   /* the check waits by the clock, for a first value or for more requests */
     REPLY_DISASTER,
     /*
      * Not all pods are ready; LATE = past the deadline. Similar replies are adjacent, because
@@ -131,6 +133,8 @@ struct prove_reply {
 #define MOVE_TEST_FAILED     MOVE_FACT(12)
 #define MOVE_UNREAD          MOVE_FACT(13)
 #define MOVE_TOO_FEW         MOVE_FACT(14)
+#define MOVE_WAITS_BY_CLOCK  MOVE_FACT(29) /* with MOVE_TOO_FEW; clocked.h has the time of these */
+#define MOVE_NEEDS_CLOCK     MOVE_FACT(30) /* with MOVE_TOO_FEW: a replay would take other ticks */
 #define MOVE_GATE_CLOSED     MOVE_FACT(15)
 #define MOVE_CALLED_BACK     MOVE_FACT(16) /* a rollback webhook says yes */
 #define MOVE_PODS_LACK       MOVE_FACT(17)
@@ -154,7 +158,7 @@ struct prove_reply {
 #define MOVE_MADE_WAY        MOVE_FACT(38) /* traffic leaves such a primary for its promotion */
 #define MOVE_AWAITS_STEP     MOVE_FACT(39) /* in-place mode: pods served before checks began */
 /* for the claims of sim/prove/annotations.h */
-#define MOVE_LAST_CHANCE     MOVE_FACT(40) /* a failed check would use up the threshold */
+#define MOVE_LAST_CHANCE     MOVE_FACT(40) /* a failed check uses up the threshold */
 #define MOVE_WATCHED         MOVE_FACT(41) /* the canary had all traffic, in the bake time */
 #define MOVE_ROLLED_BACK     MOVE_FACT(42)
 #define MOVE_REVERTING       MOVE_FACT(43) /* the release is of a recent version */
@@ -193,6 +197,8 @@ struct move {
     struct ask ask;           /* the ask that awaits a reply */
     uint8_t cause;            /* enum move_cause */
     uint8_t mishaps;
+    /* A bit for each enum count_kind: the move needs the last value of its range, or a lower one. */
+    uint8_t at_last, before_last;
     bool measured; /* a metric was queried that is not observe-only */
     struct prove_state now;
 };

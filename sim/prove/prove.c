@@ -43,6 +43,10 @@ void claim_refute(struct claiming *c, const struct question *q, int64_t run)
 {
     c->claim->verdict =
         paths_story(c->graph, q, run, &c->claim->story) ? CLAIM_BROKEN : CLAIM_UNDECIDED;
+    if (prove_story_needs_clock(&c->claim->story)) {
+        prove_story_release(&c->claim->story);
+        c->claim->why_no_story = CLAIM_NEEDS_CLOCK;
+    }
 }
 
 void claim_doubt(struct claiming *c)

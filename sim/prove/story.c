@@ -40,6 +40,14 @@ bool prove_story_add(struct prove_story *s, const struct move *m, const struct p
     return true;
 }
 
+bool prove_story_needs_clock(const struct prove_story *s)
+{
+    for (size_t i = 0; i < s->scene_count; i++)
+        if (s->scenes[i].facts & MOVE_NEEDS_CLOCK)
+            return true;
+    return false;
+}
+
 void prove_story_release(struct prove_story *s)
 {
     free(s->scenes);

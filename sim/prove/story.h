@@ -30,6 +30,8 @@ struct prove_story {
 /* Append a finished move with its m->asks replies. False when memory is out. */
 bool prove_story_add(struct prove_story *s, const struct move *m,
                      const struct prove_reply *replies);
+/* Does a check lack requests, so that a replay would wait by the clock? */
+[[nodiscard]] bool prove_story_needs_clock(const struct prove_story *s);
 void prove_story_release(struct prove_story *s);
 
 #endif

@@ -37,6 +37,10 @@
            "annotations: {coalmine.dev/judge.request-success-rate: mann-whitney}")                 \
     "metrics: {request-success-rate: good}\n"
 #define STICKY CANARY(STEPS METRIC "sessionAffinity: {cookieName: c}", "")
+#define JUDGED(test) ANNOTATED("judge.request-success-rate: " test) "model: {requests: 10}\n"
+#define TEMPLATE                                                                                   \
+    CANARY(STEPS "metrics: [{name: errors, templateRef: {name: e}, thresholdRange: {max: 1}}]", "") \
+    "metrics: {errors: good}\n"
 #define FLAGGER "profile: flagger-1.44\n"
 
 static struct test_policy policy;
@@ -78,25 +82,26 @@ static const struct {
     {CANARY(METRIC "iterations: 3", ""), "max-weight", CLAIM_BROKEN, 100}, /* one check comes after the switch */
     {CANARY(METRIC "iterations: 3", "provider: kubernetes"), "max-weight", CLAIM_HOLDS, 0},
     {CANARY(STEPS, ""), "max-weight", CLAIM_BROKEN, 100},
-    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* three failed checks, and the rollback */
+    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "gone-within", CLAIM_HOLDS, MINUTES(2)}, /* only the first bad value is forgiven */
     {CANARY(STEPS METRIC, "skipAnalysis: true"), "max-weight", CLAIM_BROKEN, 100},
     {ANNOTATED("judge.request-success-rate: consecutive k=4"), "max-weight", CLAIM_HOLDS, 30}, /* it waits at the last step */
     {TWO_METRICS(""), "ends", CLAIM_HOLDS, MINUTES(6)},
     {TWO_METRICS(IN_TURN), "ends", CLAIM_HOLDS, MINUTES(6 + 3)}, /* forgiven: the rate, the duration, the rate */
     {ANNOTATED("observe-only: request-success-rate"), "promotion", CLAIM_BROKEN, 0},
-    {USUAL, "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* two more checks, and the tick that rolls back */
-    {ANNOTATED("rollback: at-once"), "gone-within", CLAIM_HOLDS, MINUTES(2)},
-    {CANARY(METRIC "interval: 30s, threshold: 1000, stepWeight: 50", ""), "gone-within", CLAIM_HOLDS, MINUTES(500)},
+    {USUAL, "gone-within", CLAIM_HOLDS, MINUTES(2)}, /* two more checks */
+    {ANNOTATED("rollback: next-tick"), "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* and the tick that rolls back */
+    {FLAGGER USUAL, "gone-within", CLAIM_HOLDS, MINUTES(3)},
+    {CANARY(METRIC "interval: 30s, threshold: 1000, stepWeight: 50", ""), "gone-within", CLAIM_HOLDS, MINUTES(999) / 2},
     {USUAL, "promotion", CLAIM_HOLDS, 3},
     {USUAL, "done-within", CLAIM_HOLDS, MINUTES(6)}, /* three steps, copy, routes, scale down */
     {CANARY(STEPS METRIC, "suspend: true"), "done-within", CLAIM_HOLDS, MINUTES(6)},
     {GATED("confirm-traffic-increase"), "gates", CLAIM_BROKEN, PROVE_ENDLESS},
     /* what the Canary declares is in the number, or leaves the claim open */
-    {TIMED("rollout", "timeout: 50s"), "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* it fits into each interval */
+    {TIMED("rollout", "timeout: 50s"), "gone-within", CLAIM_HOLDS, MINUTES(2) + 50000}, /* only the last call adds to the intervals */
     {TIMED("rollout", "timeout: 10m"), "gone-within", CLAIM_HOLDS, MINUTES(1 + 10 + 10)},
     {TIMED("rollout", "timeout: 1m, retries: 2"), "gone-within", CLAIM_HOLDS, MINUTES(1) + 2 * (MINUTES(3) + 3000)},
     /* The last check has to wait for its webhook, for 10s by default. */
-    {CANARY(STEPS METRIC "webhooks: [" HOOK("rollout") "]", "annotations: {coalmine.dev/rollback: at-once}"), "gone-within", CLAIM_HOLDS, MINUTES(2) + 10000},
+    {GATED("rollout"), "gone-within", CLAIM_HOLDS, MINUTES(2) + 10000},
     {TIMED("post-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(6)},
     {TIMED("confirm-rollout", "timeout: 10m"), "done-within", CLAIM_HOLDS, MINUTES(10 + 1 + 5)}, /* the next tick comes before the pods */
     /* The first check has one sample. With a window of 5m, the sixth has two. */
@@ -104,11 +109,11 @@ static const struct {
     {SAMPLED("5m"), "done-within", CLAIM_HOLDS, MINUTES(6 + 5)},
     {SAMPLED("15m"), "done-within", CLAIM_UNDECIDED, MINUTES(6 + 15)},
     {CANARY(STEPS METRIC "webhooks: [" HOOK("rollback") "]", "annotations: {coalmine.dev/git-path: app, coalmine.dev/git-secret: git}"), "git-revert", CLAIM_HOLDS, 0},
-    {SCALED, "gone-within", CLAIM_HOLDS, MINUTES(4)},
+    {SCALED, "gone-within", CLAIM_HOLDS, MINUTES(3)},
     /* From 23:54 until 0:00 six days later, with the hour that the autumn adds; a tick; two releases. */
     {ANNOTATED("window: Mon Europe/Berlin"), "done-within", CLAIM_HOLDS, MINUTES(6 + (6 * 24 + 1) * 60 + 1 + 2 * 6)},
     {ANNOTATED("group: shop"), "done-within", CLAIM_UNDECIDED, MINUTES(6)},
-    {ANNOTATED("group: shop"), "gone-within", CLAIM_HOLDS, MINUTES(3)},
+    {ANNOTATED("group: shop"), "gone-within", CLAIM_HOLDS, MINUTES(2)},
     {ANNOTATED("quick-revert: 1h"), "promotion", CLAIM_HOLDS, 3},
     {ANNOTATED("quick-revert: 1h"), "max-weight", CLAIM_HOLDS, 30},
     {STICKY, "max-weight", CLAIM_UNDECIDED, 30},
@@ -136,22 +141,30 @@ START_TEST(claims_have_the_numbers_of_the_policy)
 }
 END_TEST
 
-/* The last of three checks waits until 15m. A late store holds the first and the last for 5m. */
+/*
+ * A wait of 15m adds 14 ticks. One follows the first step and each of two failed checks, and errors
+ * add 45m once. A late store holds the first and the last check for 5m.
+ */
 /* clang-format off */
 static const struct {
     const char *canary, *id;
     bool has_no_store;
     ms_t wait_ms;
 } clocked[] = {
-    {USUAL, "done-within", true, MINUTES(15 - 3)},
-    {USUAL, "done-within", false, MINUTES(15 - 3 + 5)},
-    {USUAL, "ends", true, MINUTES(15 - 3 + 2 * 14)}, /* after each of two failed checks */
+    {USUAL, "done-within", true, MINUTES(14)},
+    {USUAL, "done-within", false, MINUTES(14 + 5)},
+    {USUAL, "ends", true, MINUTES(3 * 14 + 45)},
+    {CANARY(STEPS "metrics: [" DURATION "]", ""), "ends", true, MINUTES(3 * 14)}, /* it sees no errors */
     {USUAL, "gone-within", false, 0},
     {USUAL, "unread", false, 0},
-    {TIMED("pre-rollout", "timeout: 10m"), "done-within", true, MINUTES(15 - 3 + 2)}, /* off the beat */
-    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "done-within", false, MINUTES(5 + 5)},
-    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "judged-or-ended", false, MINUTES(5)},
-    {ANNOTATED("judge.request-success-rate: consecutive k=2"), "done-within", true, 0},
+    {TIMED("pre-rollout", "timeout: 10m"), "done-within", true, MINUTES(14 + 2)}, /* off the beat */
+    {JUDGED("consecutive k=2"), "done-within", true, MINUTES(14)},
+    {JUDGED("threshold min-samples=50"), "ends", true, MINUTES(3 * 14 + 45)},
+    {JUDGED("threshold gather=100 max-wait=40m"), "done-within", true, MINUTES(39)},
+    {JUDGED("threshold gather=100 max-wait=40m"), "ends", true, MINUTES(3 * 39)},
+    {JUDGED("threshold gather=100 max-wait=40m"), "judged-or-ended", true, MINUTES(39 + 2)},
+    {TEMPLATE, "ends", true, MINUTES(1)}, /* without a count, only the first value is awaited */
+    {TEMPLATE, "done-within", false, MINUTES(5 + 5)},
     {FLAGGER USUAL, "done-within", false, 0},
 };
 /* clang-format on */
@@ -166,13 +179,20 @@ START_TEST(times_include_the_waits_that_the_clock_ends)
 }
 END_TEST
 
-START_TEST(one_wait_for_a_first_value_may_outlast_the_15_minutes)
+START_TEST(a_template_that_is_not_in_the_files_may_have_a_count)
+{
+    options.late = (struct prove_lateness){.unknown_templates = 1, .has_no_store = true};
+    ck_assert_int_eq(claim_of(TEMPLATE, "ends")->clocked_ms, MINUTES(3 * 14 + 45));
+}
+END_TEST
+
+START_TEST(one_wait_for_a_first_value_may_outlast_the_hour)
 {
     const struct claim *c;
 
     options.mishaps = (uint32_t)_i;
     c = claim_of(USUAL, "judged-or-ended");
-    ck_assert_int_eq(c->value, MINUTES(14 + 2 + spec_unjudged_checks(policy.canary.spec) + 1));
+    ck_assert_int_eq(c->value, MINUTES(59 + 2 + spec_unjudged_checks(policy.canary.spec) + 1));
 }
 END_TEST
 
@@ -184,63 +204,37 @@ START_TEST(a_budget_limits_the_time_without_those_waits)
     options.budget.most[FIGURE_HEALTHY] = MINUTES(6);
     c = claim_of(USUAL, "done-within");
     ck_assert(c->verdict == CLAIM_HOLDS && !c->over_budget);
-    ck_assert_int_eq(c->value, MINUTES(6 + 17));
+    ck_assert_int_eq(c->value, MINUTES(6 + 14 + 5));
 }
 END_TEST
 
-#define GATHERING(wait, hooks)                                                                     \
-    CANARY("threshold: 2, stepWeight: 50, maxWeight: 50, " METRIC "webhooks: [" hooks "]",         \
-           "progressDeadlineSeconds: 180, annotations: {coalmine.dev/judge.request-success-rate: " \
-           "threshold gather=100 max-wait=" wait "}")                                              \
-    "model: {requests: 10}\n"
-
-static const char *const long_waits[] = {
-    GATHERING("20m", ""),
-    GATHERING("20m", "{name: slow, url: \"http://h.test/\", timeout: 90s}"),
-};
-
-START_TEST(skipping_the_middle_of_a_wait_changes_no_claim)
+START_TEST(a_wait_of_a_day_needs_no_more_states)
 {
-    struct proof exact;
+    uint32_t states;
 
-    (void)claim_of(long_waits[_i], "judged-or-ended");
-    options.exact = true;
-    prove(policy.canary.spec, &options, &exact);
-    ck_assert_pstr_eq(exact.incomplete, NULL);
-    ck_assert_uint_eq(proof.claim_count, exact.claim_count);
-    for (uint32_t i = 0; i < exact.claim_count; i++)
-        ck_assert_str_eq(proof.claims[i].text, exact.claims[i].text);
-    proof_release(&exact);
+    (void)claim_of(JUDGED("threshold gather=100 max-wait=20m"), "ends");
+    states = proof.states;
+    teardown();
+    ck_assert_int_gt(claim_of(JUDGED("threshold gather=100 max-wait=24h"), "ends")->value,
+                     3 * MINUTES(24 * 60));
+    ck_assert_uint_eq(proof.states, states);
 }
 END_TEST
 
-START_TEST(a_wait_of_a_day_needs_few_states)
+/* A scenario with such a story would end at other times. */
+START_TEST(a_story_that_needs_a_lack_of_requests_is_not_written)
 {
     const struct claim *c;
 
-    options.states_max = 2000;
-    c = claim_of(GATHERING("24h", ""), "judged-or-ended");
-    ck_assert_int_eq(c->verdict, CLAIM_HOLDS);
-    ck_assert_int_eq(c->value - c->clocked_ms, MINUTES(24 * 60));
-}
-END_TEST
-
-/* Behind a closed gate, checks that gather can alternate with ticks whose objects are refused. */
-START_TEST(a_skipped_check_in_place_counts_once)
-{
-    static const char canary[] =
-        CANARY("threshold: 1, stepWeights: [50], " METRIC
-               "webhooks: [" HOOK("confirm-traffic-increase") "]",
-               "provider: kubernetes, progressDeadlineSeconds: 360, annotations: {"
-               "coalmine.dev/in-place: 'true', coalmine.dev/judge.request-success-rate: "
-               "threshold gather=100 max-wait=25m}") "model: {requests: 10}\n";
-    const struct claim *c;
-
-    options.mishaps = 1;
-    c = claim_of(canary, "judged-or-ended");
-    ck_assert_msg(c->verdict == CLAIM_HOLDS, "%s", c->text);
-    /* The wait, the deadline, the rollback's tick, and two ticks before checks begin. */
-    ck_assert_int_eq(c->value - c->clocked_ms, MINUTES(25 + 6 + 1 + 2));
+    options.budget =
+        (struct prove_budget){.has[FIGURE_UNJUDGED] = true, .most[FIGURE_UNJUDGED] = MINUTES(5)};
+    policy_open(&policy, "canary.yaml",
+                CANARY(STEPS METRIC, "targetRef: {apiVersion: v1, kind: Service, name: app}"));
+    prove(policy.canary.spec, &options, &proof);
+    c = proof_claim(&proof, "judged-or-ended");
+    ck_assert_int_eq(c->verdict, CLAIM_BROKEN);
+    ck_assert_uint_eq(c->story.scene_count, 0);
+    ck_assert_ptr_nonnull(strstr(c->why_no_story, "lack of requests"));
 }
 END_TEST
 
@@ -318,7 +312,7 @@ START_TEST(users_stay_unjudged_for_the_deadline_and_one_tick)
         "progressDeadlineSeconds: 300, targetRef: {apiVersion: v1, kind: Service, name: app}");
 
     options.mishaps = 1;
-    ck_assert_int_eq(claim_of(canary, "judged-or-ended")->value, MINUTES(6 + 14));
+    ck_assert_int_eq(claim_of(canary, "judged-or-ended")->value, MINUTES(6 + 59));
 }
 END_TEST
 
@@ -349,7 +343,7 @@ START_TEST(a_budget_is_kept_up_to_its_number)
     const struct claim *weight, *gone;
 
     options.budget =
-        (struct prove_budget){.has = {true, true}, .most = {_i ? 19 : 30, MINUTES(3) - _i}};
+        (struct prove_budget){.has = {true, true}, .most = {_i ? 19 : 30, MINUTES(2) - _i}};
     weight = claim_of(USUAL, "max-weight");
     gone = proof_claim(&proof, "gone-within");
     ck_assert_int_eq(weight->over_budget, _i);
@@ -357,7 +351,7 @@ START_TEST(a_budget_is_kept_up_to_its_number)
     ck_assert_uint_eq(weight->story.scene_count,
                       _i ? 4 : 0); /* start, 10%, 20%, a failed check */
     ck_assert_uint_eq(gone->story.scene_count,
-                      _i ? 6 : 0); /* start, 10%, three of them, rollback */
+                      _i ? 5 : 0); /* start, 10%, three of them */
 }
 END_TEST
 
@@ -407,7 +401,7 @@ static const struct {
     {USUAL, GATED("confirm-promotion"), "says no, the new version is promoted after 4m", false},
     {USUAL, GATED("confirm-rollout"), "says no, the new version has 10% of the traffic after 1m", false},
     {USUAL, GATED("rollback"), "says yes", false},
-    {USUAL, ANNOTATED("rollback: at-once"), "after 4m", false},
+    {ANNOTATED("rollback: next-tick"), USUAL, "after 4m", false},
     {USUAL, CANARY(STEPS METRIC, "annotations: {coalmine.dev/watch: 5m, coalmine.dev/quick-revert: 0s}"), "is promoted after 4m", false},
     {ANNOTATED("judge.request-success-rate: consecutive k=2"), USUAL, "has 20% of the traffic after 2m", false},
     {CANARY(STEPS METRIC, "progressDeadlineSeconds: 1200"), USUAL, "new version for 21m, longer than 11m", false},
@@ -473,28 +467,26 @@ START_TEST(a_stricter_bound_holds_at_the_same_cost_for_any_wait)
 }
 END_TEST
 
-static const char *const gathering[] = {
-    TWO_WAITS("6m", 250, "threshold: 2, stepWeights: [10, 20], "),
-    TWO_WAITS("6m", 200, "threshold: 2, stepWeights: [10, 20], "),
-    TWO_WAITS("5m", 200, "threshold: 2, stepWeights: [10, 20], "),
-    TWO_WAITS("6m", 250, "threshold: 1, stepWeights: [10, 20], "),
+/* clang-format off */
+static const struct {
+    const char *new_canary, *old_canary, *how;
+} changed_waits[] = {
+    {JUDGED("threshold gather=100 max-wait=30m"), JUDGED("threshold gather=100 max-wait=20m"), "stays for 30m instead of 20m"},
+    {JUDGED("threshold gather=100 max-wait=20m"), JUDGED("threshold gather=100 max-wait=30m"), "can pass on fewer than 300 requests"},
+    /* Few good requests pass the steps under both policies. Only the last check differs. */
+    {JUDGED("threshold gather=50"), JUDGED("threshold gather=100"), "has few requests, the new version is promoted after 4m"},
+    {USUAL, JUDGED("threshold min-samples=50"), "has few requests, the new version is promoted after 4m"},
 };
+/* clang-format on */
 
-START_TEST(a_comparison_has_the_same_answer_without_folding)
+START_TEST(a_change_of_the_wait_for_requests_is_found)
 {
-    options.has_same_figures = true; /* exact figures take minutes */
-    for (size_t i = 0; i < 2 * COUNT(gathering); i++) {
-        struct policy_verdict quick, exact;
+    const struct policy_verdict v =
+        verdict_of(changed_waits[_i].new_canary, changed_waits[_i].old_canary);
 
-        options.allows_later_timeout = i % 2 == 1;
-        options.exact = false;
-        quick = verdict_of(gathering[_i], gathering[i / 2]);
-        options.exact = true;
-        exact = verdict_of(gathering[_i], gathering[i / 2]);
-        ck_assert_int_ne(exact.claim.verdict, CLAIM_UNDECIDED);
-        ck_assert_str_eq(quick.claim.text, exact.claim.text);
-        ck_assert_uint_eq(quick.claim.exceptions, exact.claim.exceptions);
-    }
+    ck_assert_msg(v.claim.verdict == CLAIM_BROKEN && strstr(v.claim.text, changed_waits[_i].how),
+                  "%s", v.claim.text);
+    ck_assert_ptr_nonnull(v.claim.why_no_story);
 }
 END_TEST
 
@@ -562,11 +554,11 @@ static const struct test tests[] = {
     GROUP("claims", .setup = setup, .teardown = teardown),
     TEST_EACH(claims_have_the_numbers_of_the_policy, numbers),
     TEST_EACH(times_include_the_waits_that_the_clock_ends, clocked),
-    TEST_TIMES(one_wait_for_a_first_value_may_outlast_the_15_minutes, 2),
+    TEST(a_template_that_is_not_in_the_files_may_have_a_count),
+    TEST_TIMES(one_wait_for_a_first_value_may_outlast_the_hour, 2),
     TEST(a_budget_limits_the_time_without_those_waits),
-    TEST_EACH(skipping_the_middle_of_a_wait_changes_no_claim, long_waits),
-    TEST(a_wait_of_a_day_needs_few_states),
-    TEST(a_skipped_check_in_place_counts_once),
+    TEST(a_wait_of_a_day_needs_no_more_states),
+    TEST(a_story_that_needs_a_lack_of_requests_is_not_written),
     TEST(without_a_surge_each_later_step_and_the_end_take_a_tick_more),
     TEST(a_webhook_without_a_timeout_can_hold_users_for_good),
     TEST(the_story_of_a_slow_webhook_takes_its_time),
@@ -581,7 +573,7 @@ static const struct test tests[] = {
     GROUP("against", .setup = setup, .teardown = teardown),
     TEST_EACH(the_laxer_of_two_policies_has_a_story, changes),
     TEST(a_stricter_bound_holds_at_the_same_cost_for_any_wait),
-    TEST_EACH(a_comparison_has_the_same_answer_without_folding, gathering),
+    TEST_EACH(a_change_of_the_wait_for_requests_is_found, changed_waits),
     TEST(other_bounds_give_the_same_figures),
     TEST_TIMES(no_policy_exposes_users_more_than_itself, 20),
     TEST_EACH(a_change_that_the_prover_cannot_see_gets_no_answer, unseen),

@@ -82,7 +82,6 @@ struct following {
     const struct graph *graph;
     const char *life;
     bool has_mishap, tried_again; /* both together are two mishaps */
-    bool lacks_traffic;           /* which the prover does not model */
     struct prove_world last;      /* after the tick before */
     struct word_set nodes;        /* that were met */
 };
@@ -114,11 +113,7 @@ static void find_state(void *ctx, const struct rollout *r, const struct world *w
     struct prove_state s;
     uint64_t node;
 
-    /* An A/B test that still lacks testers after the clock's limit is a lack of traffic. */
-    f->lacks_traffic |= counted_is_used(w->spec) && r->release.waiting.what == FOR_REQUESTS &&
-                        r->release.gathering.wait == COUNTED_NO_WAIT &&
-                        spec_strategy(w->spec) == STRATEGY_AB;
-    if ((f->has_mishap && f->tried_again) || f->lacks_traffic)
+    if (f->has_mishap && f->tried_again)
         return;
     f->tried_again = r->release.memory.unmeasured && !phase_is_at_rest(w->stored.phase);
     memset(&s, 0, sizeof s);
@@ -140,9 +135,6 @@ static void find_state(void *ctx, const struct rollout *r, const struct world *w
                       f->last.primary_configs != s.world.primary_configs);
     s.world.copied_configs = has_copied_configs(&f->last, &s.world);
     f->last = s.world;
-    /* The search leaves out a wait that the clock ends. The next check must lead back into it. */
-    if (r->release.gathering.wait != COUNTED_NO_WAIT || r->release.waiting.what == FOR_LATE_DATA)
-        return;
     node = graph_find(f->graph, &s);
     if (node == SET_NONE)
         ck_abort_msg("after %d s this life is in a state that was not explored:\n%s",
@@ -171,7 +163,7 @@ START_TEST(no_life_of_the_simulator_leaves_the_explored_states)
         policy_draw((uint64_t)_i, &text);
         draw_life(&rng, p.canary.spec, &text);
         f.has_mishap = seed % 4 > 0;
-        f.tried_again = f.lacks_traffic = false;
+        f.tried_again = false;
         f.last = (struct prove_world){0};
         if (f.has_mishap)
             draw_mishap(&rng, &text);
@@ -189,11 +181,117 @@ START_TEST(no_life_of_the_simulator_leaves_the_explored_states)
 }
 END_TEST
 
+/* ---- quiet lives, in which the verdict's memory decides ---- */
+
+static const char *const spellings[] = {
+    "", "coalmine.dev/judge.request-success-rate: threshold min-samples=50",
+    "coalmine.dev/judge.request-success-rate: threshold gather=40 max-wait=20m",
+    "coalmine.dev/judge.request-success-rate: consecutive k=2"};
+
+static void add_quiet_policy(const char *annotation, struct strbuf *out)
+{
+    strbuf_addf(out,
+                "canary:\n  provider: istio\n  annotations: {%s}\n  analysis:\n    interval: 30s\n"
+                "    threshold: 3\n    stepWeights: [20, 50]\n    metrics:\n"
+                "      - {name: request-success-rate, thresholdRange: {min: 99}}\n"
+                "      - {name: request-duration, thresholdRange: {max: 500}}\n"
+                "    webhooks: [{name: gate, type: confirm-promotion, url: \"http://h.test/\"}]\n",
+                annotation);
+}
+
+/* Every third life has deploys that replace a revision while it waits. */
+static void draw_quiet_life(struct rng *rng, unsigned seed, struct strbuf *out)
+{
+    static const char *const rates[] = {"0", "0.005", "0.05", "0.2", "5"};
+    static const char *const errors[] = {"0%", "0%", "10%"};
+    const char *first = PICK(rng, rates), *later = PICK(rng, rates), *wrong = PICK(rng, errors);
+
+    strbuf_addf(out,
+                "seed: %u\nuntil: 3h\nworld: {configs: c1}\n"
+                "hooks: {gate: {then: 200, unlucky: 403, chance: 80%%}}\n"
+                "model:\n  requests: {0s: %s, 10m: %s}\n  outages: [{from: 6m, to: 8m}]\n"
+                "  versions: {default: {errors: 0%%}, v2: {errors: %s}}\n"
+                "timeline:\n  - {at: 0s, deploy: v2}\n%s",
+                seed, first, later, wrong, seed % 3 == 0 ? "  - {at: 12m, deploy: v3}\n" : "");
+}
+
+/* What the lives have had in the verdict's memory. */
+struct quiet_following {
+    struct following following;
+    unsigned seen, waits; /* a bit for each enum counted_seen, and for each enum counted_wait */
+    bool had_errors, was_replaced, lacked_requests;
+};
+
+static void find_quiet_state(void *ctx, const struct rollout *r, const struct world *w)
+{
+    struct quiet_following *q = ctx;
+
+    for (uint32_t i = 0; i < w->spec->analysis.metric_count; i++)
+        q->seen |= 1u << counted_seen(&w->spec->analysis.metrics[i].judge, &r->release.judges[i]);
+    q->waits |= 1u << r->release.gathering.wait;
+    q->had_errors |= r->release.gathering.long_wait_s > 0;
+    q->was_replaced |= r->release.memory.replaced > 0;
+    q->lacked_requests |= w->stored.stage == RELEASE_LACKS_REQUESTS;
+    find_state(&q->following, r, w);
+}
+
+START_TEST(no_quiet_life_leaves_the_explored_states)
+{
+    const struct prove_options options = PROVE_DEFAULTS;
+    const unsigned seen = 1u << SEEN_GOOD | 1u << SEEN_PASS |
+                          (strstr(spellings[_i], "threshold") ? 1u << SEEN_FEW : 0);
+    const unsigned waits = 1u << COUNTED_REQUESTS | 1u << COUNTED_FIRST_VALUE;
+    struct rng rng = rng_init((uint64_t)_i, 2, 0);
+    struct strbuf text = STRBUF_INIT;
+    struct test_policy p, life;
+    struct sim *sim = sim_new();
+    struct graph g;
+    struct quiet_following q = {.following.graph = &g};
+
+    add_quiet_policy(spellings[_i], &text);
+    strbuf_adds(&text, "model: {requests: 1}\n");
+    policy_open(&p, "quiet.yaml", strbuf_str(&text));
+    graph_explore(&g, p.canary.spec, &options);
+    ck_assert_pstr_eq(g.incomplete, NULL);
+    for (unsigned seed = 0; seed < LIVES; seed++) {
+        const struct sim_options followed = {
+            .seed = seed, .after_tick = find_quiet_state, .ctx = &q};
+
+        strbuf_clear(&text);
+        add_quiet_policy(spellings[_i], &text);
+        draw_quiet_life(&rng, seed, &text);
+        q.following = (struct following){
+            .graph = &g, .life = strbuf_str(&text), .has_mishap = seed % 3 == 0};
+        policy_open(&life, "life.yaml", q.following.life);
+        ck_assert_int_eq(sim_run(sim, &life.scenario->runs->plan, &followed, NULL, NULL, NULL), 0);
+        policy_close(&life);
+        word_set_release(&q.following.nodes);
+    }
+    ck_assert_uint_eq(q.seen & seen, seen);
+    ck_assert_uint_eq(q.waits & waits, waits);
+    ck_assert(q.had_errors && q.was_replaced && q.lacked_requests);
+    graph_release(&g);
+    policy_close(&p);
+    sim_free(sim);
+    strbuf_release(&text);
+}
+END_TEST
+
 /* ---- walks through the prover's world, with any number of mishaps ---- */
 
-static enum reply_kind draw_reply(struct rng *rng, const struct move *m)
+/* The replies that a scenario cannot give at any check, because it has a clock. */
+static uint32_t clocked_replies(const struct move *m)
 {
-    uint32_t kinds = move_replies(m, rng_below(rng, 30) == 0);
+    if (m->ask.kind != ASK_METRIC)
+        return 0;
+    return REPLY(QUIET) | REPLY(WAITS) |
+           (judge_counts(&m->spec->analysis.metrics[m->ask.index].judge) ? REPLY(TOO_FEW) : 0);
+}
+
+static enum reply_kind draw_reply(struct rng *rng, const struct move *m, bool is_played)
+{
+    uint32_t kinds =
+        move_replies(m, rng_below(rng, 30) == 0) & ~(is_played ? clocked_replies(m) : 0);
     bool calls_back =
         m->ask.kind == ASK_HOOK && m->spec->analysis.hooks[m->ask.index].type == HOOK_ROLLBACK;
     uint64_t kind = (kinds & REPLIES_MISHAP) || rng_below(rng, 4) == 0 ? REPLY_UNASKED
@@ -208,9 +306,21 @@ static enum reply_kind draw_reply(struct rng *rng, const struct move *m)
     return (enum reply_kind)kind;
 }
 
+/*
+ * Does the primary run earlier images, with other configs? The simulator then trusts no version in
+ * between. The prover does not tell images from configs, so it allows more quick reverts.
+ */
+static bool has_older_images(const struct rollout *r)
+{
+    for (int i = 1; i < VERSIONS_MAX; i++)
+        if (r->release.versions[i].target == r->release.versions[0].target)
+            return true;
+    return false;
+}
+
 /* One move from `state`, which becomes what follows. False = that cause is not possible now. */
 static bool draw_move(struct rng *rng, const struct spec *spec, struct prove_state *state,
-                      struct prove_story *story)
+                      struct prove_story *story, bool is_played)
 {
     enum move_cause cause =
         rng_below(rng, 4) > 0 ? BY_TICK : (enum move_cause)rng_below(rng, MOVE_CAUSE_COUNT);
@@ -220,13 +330,15 @@ static bool draw_move(struct rng *rng, const struct spec *spec, struct prove_sta
     /* For the prover a recent version stays recent. For the simulator it must outlast the walk. */
     if (cause == BY_QUICK_REVERT && spec->quick_revert_ms < WALK_MOVES * spec->analysis.interval_ms)
         return false;
+    if (cause == BY_QUICK_REVERT && is_played && has_older_images(&state->rollout))
+        return false;
     /* Before the first tick a scenario has no time in which the operator could react. */
     if (story->ticks == 0 && cause >= BY_LOST_PODS && rollout_reacts(&state->world.stored, spec))
         return false;
     if (!move_begin(&m, spec, state, cause, PROVE_REVISION(3 + story->scene_count)))
         return false;
     while (!move_is_over(&m)) {
-        replies[m.asks] = move_reply_of(&m, draw_reply(rng, &m));
+        replies[m.asks] = move_reply_of(&m, draw_reply(rng, &m, is_played));
         move_reply(&m, &replies[m.asks]);
     }
     memcpy(state, &m.now, sizeof *state);
@@ -268,7 +380,7 @@ START_TEST(what_the_key_leaves_out_decides_nothing)
             for (int i = 0; i < 2; i++) {
                 struct rng rng = rng_init((uint64_t)seed, n, 2);
 
-                draw_move(&rng, p.canary.spec, &states[i], &stories[i]);
+                draw_move(&rng, p.canary.spec, &states[i], &stories[i], false);
             }
             if (first_difference(p.canary.spec, states) >= 0)
                 ck_abort_msg("seed %d: after move %u, byte %d of the state differs", seed, n,
@@ -295,7 +407,7 @@ START_TEST(the_simulator_plays_any_story_to_the_same_end)
         undated.calendar = NULL;
         prove_state_init(&state, &undated);
         while (story.ticks <= (uint32_t)seed % WALK_MOVES)
-            draw_move(&rng, &undated, &state, &story);
+            draw_move(&rng, &undated, &state, &story, true);
         ck_assert_msg(story_plays(&p.canary, &story), "seed %d", seed);
         prove_story_release(&story);
         policy_close(&p);
@@ -333,6 +445,18 @@ static bool note_visit(void *ctx, struct move *m)
     return true;
 }
 
+/* Can a claim tell the move with the facts `plain` from one with `visited` that ends alike? */
+static bool facts_stand_for(uint64_t visited, uint64_t plain)
+{
+    uint64_t spare = MOVE_EXCUSES | MOVE_WAITS_BY_CLOCK | MOVE_NEEDS_CLOCK; /* no claim needs them */
+
+    if (visited & (MOVE_UNREAD | MOVE_FAILED))
+        spare |= MOVE_TOO_FEW;
+    if ((plain & MOVE_FAILED) && (plain & MOVE_NEEDS_CLOCK)) /* the quiet metric may have passed */
+        plain |= visited & MOVE_GOOD;
+    return (visited | (plain & spare)) == plain;
+}
+
 static bool was_visited(const struct outcomes *o, const struct outcome_of_move *plain)
 {
     for (uint32_t i = 0; i < o->visited.count; i++) {
@@ -340,8 +464,7 @@ static bool was_visited(const struct outcomes *o, const struct outcome_of_move *
 
         memcpy(&v, word_set_row(&o->visited, i), sizeof v);
         if (v.state == plain->state && v.approved == plain->approved &&
-            (v.facts | (plain->facts & MOVE_EXCUSES)) == plain->facts &&
-            (plain->broken & ~v.broken) == 0)
+            facts_stand_for(v.facts, plain->facts) && (plain->broken & ~v.broken) == 0)
             return true;
     }
     return false;
@@ -383,7 +506,7 @@ START_TEST(the_shortcuts_within_a_tick_lose_no_move)
         policy_open_drawn(&p, (uint64_t)seed, profile_for(seed));
         prove_state_init(&state, p.canary.spec);
         for (uint32_t n = 0; n < WALK_MOVES / 3; n++) {
-            draw_move(&rng, p.canary.spec, &state, &story);
+            draw_move(&rng, p.canary.spec, &state, &story, false);
             key_forget(&state, p.canary.spec);
             word_set_clear(&o.visited);
             fork_each_move(&f, p.canary.spec, &state, PROVE_REVISION(1000));
@@ -428,6 +551,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("lives"),
     TEST_TIMES(no_life_of_the_simulator_leaves_the_explored_states, 12),
+    TEST_EACH(no_quiet_life_leaves_the_explored_states, spellings),
     GROUP("walks"),
     TEST(what_the_key_leaves_out_decides_nothing),
     TEST(the_simulator_plays_any_story_to_the_same_end),
