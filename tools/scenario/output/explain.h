@@ -31,5 +31,7 @@ void explain_window(struct strbuf *out, const struct spec *spec);
 void explain_window_json(struct strbuf *out, const struct spec *spec);
 /* Append the lines on how long the built-in metrics can wait for requests, if they can. */
 void explain_request_waits(struct strbuf *out, const struct spec *spec);
+/* How much later than usual the last check can pass, if no check has failed. */
+[[nodiscard]] ms_t explain_last_check_wait_ms(const struct spec *spec);
 
 #endif
