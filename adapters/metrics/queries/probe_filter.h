@@ -39,8 +39,10 @@ struct probe_search {
  */
 bool probe_label_choose(struct arena *arena, const struct probe_search *s, const char **ret_label);
 
-/* Build the query for the label that has probes among these series. Pass its value to the next. */
-const char *probe_label_query(struct arena *arena, const char *counter, const char *matchers);
+/* Add a matcher to a selector, such as NAME{…}. */
+const char *selector_with(struct arena *arena, const char *selector, const char *matcher);
+/* Build a query whose value stands for the label that has probes among the selector's series. */
+const char *probe_label_query(struct arena *arena, const char *selector);
 const char *probe_label_of_value(uint64_t value);
 /* Build the matcher that leaves the probes out, such as path!~"/healthz|…". */
 const char *probe_matcher(struct arena *arena, const char *label);

@@ -28,7 +28,8 @@ static struct store_progress ask_progress(struct op_tick *t, const struct measur
 {
     const struct clock *clock = t->op->o.clock;
     const ms_t age_ms = clock->wall_ms(clock->self) - needed.step_ms;
-    const ms_t harmless_ms = most(age_ms - needed.part_ms, 0);
+    /* Delays are whole seconds, and a step is timed a moment after its tick has begun. */
+    const ms_t harmless_ms = most(age_ms + SECOND_MS / 2 - needed.part_ms, 0);
     struct store_progress p = {};
     struct store_delay delay;
 
