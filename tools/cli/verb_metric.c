@@ -330,6 +330,11 @@ struct warnings {
     size_t count;
 };
 
+static bool counts_errors(const struct metric_spec *m)
+{
+    return m->judge.is_success_rate || m->judge.is_error_rate;
+}
+
 /* Add the two warnings about the count of requests. */
 static void warn_of_counts(struct arena *arena, const struct asked *q, struct warnings *w)
 {
@@ -339,7 +344,7 @@ static void warn_of_counts(struct arena *arena, const struct asked *q, struct wa
         w->texts[w->count++] = BUILTIN_COUNTS_REFUSED;
     if (q->few_requests > 0)
         text = arena_printf(arena,
-                            metric_is_success_rate(q->metric)
+                            counts_errors(q->metric)
                                 ? "one of %llu requests has failed, and that alone fails no check"
                                 : "there were only %llu requests, and one slow one fails no check",
                             (unsigned long long)q->few_requests);
@@ -398,6 +403,8 @@ static void print_details(const struct metric_job *j, struct arena *arena,
         print_window(q);
     if (!shows_query(j, q))
         return;
+    if (q->has_requests)
+        printf("  requests %llu\n", (unsigned long long)q->requests);
     if (q->metric->template_name)
         printf("  template %s/%s\n", q->metric->template_namespace, q->metric->template_name);
     printf("  source   %s%s%s\n", q->source, *q->address ? " " : "", q->address);
@@ -458,6 +465,8 @@ static void print_json(const struct asked *q, const struct warnings *w)
         b->has_min ? cJSON_CreateNumber(b->min) : cJSON_CreateNull(), "max",
         b->has_max ? cJSON_CreateNumber(b->max) : cJSON_CreateNull(), "verdict",
         build_str(asked_verdict_name(q->verdict)), "text", build_str(valued ? "" : q->text), NULL);
+    if (q->has_requests)
+        build_set(line, "requests", build_int((int64_t)q->requests));
     if (q->unanswered > 0)
         build_set(line, "unanswered", build_int(q->unanswered));
     if (w->count > 0)
@@ -498,7 +507,7 @@ static int check_once(struct metric_job *j)
         warn_of_counts(arena, &q, &warnings);
         if (codes[q.verdict] > code)
             code = codes[q.verdict];
-        if (first == ASKED_PASSES && !(q.few_requests > 0 && metric_is_success_rate(q.metric)))
+        if (first == ASKED_PASSES && !(q.few_requests > 0 && counts_errors(q.metric)))
             first = q.verdict;
         if (i + 1 == j->count && (first == ASKED_FAILS || first == ASKED_NO_VALUE))
             j->failed++; /* what cannot be read counts for nothing */
@@ -580,6 +589,7 @@ static int ask_all(struct metric_job *j)
     options.reach =
         args_has(j->args, "allow-link-local") ? HTTP_REACH_ANYWHERE : HTTP_REACH_NO_LINK_LOCAL;
     j->asking.args = j->args;
+    j->asking.counts_requests = true;
     j->asking.files = &j->files;
     j->asking.spec = &j->canary.spec;
     j->asking.clock = clock_real();

@@ -25,6 +25,7 @@ struct asking {
     const struct clock *clock;
     struct token_store *tokens;
     int64_t at_ms;              /* 0 = now */
+    bool counts_requests;       /* also ask for the count of a query of the user's */
     /* The kubeconfig, loaded when a provider first needs it. asking_release() frees it. */
     struct kube_config *config;
     struct kube_client *kube;
@@ -56,6 +57,8 @@ struct asked {
     uint32_t points;        /* how many values the source gave */
     const char *text;       /* why there is no value */
     bool has_refused_counts; /* the store does not subtract counters, so `query` has rate() */
+    bool has_requests;       /* the query is the user's, and has a count */
+    uint64_t requests;
     uint64_t few_requests;   /* of a failing value, if a check would forgive one bad one; else 0 */
 };
 

@@ -18,6 +18,7 @@
  *   clusters           {label, values}: the queries mix these clusters (store_faults.c)
  *   scrapedTwice       {labels, isMerged, sparesNewVersion}: a pod's scrapes differ in `labels`
  *   metricsLabel       the NAME=VALUE to which the history is narrowed
+ *   probeLabel         the label by which the history leaves probes out (probe_paths.c)
  *   unanswered         why the server did not tell
  */
 #include <errno.h>
