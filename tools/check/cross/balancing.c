@@ -4,6 +4,7 @@
 #include "adapters/manifest/pod_total.h"
 #include "adapters/metrics/queries/builtin.h"
 #include "adapters/metrics/promql/exporters.h"
+#include "adapters/metrics/queries/probe_filter.h"
 #include "adapters/metrics/queries/query_probes.h"
 #include "adapters/router/reach.h"
 #include "tools/check/cross/cross.h"
@@ -17,6 +18,7 @@ struct own_query {
     const char *metric, *text;
     const struct node *variables;
     struct own_query *next;
+    bool drops_usual_probes; /* the operator leaves them out (probe_filter.h) */
 };
 
 /* ---- reading ---- */
@@ -64,7 +66,7 @@ void cross_read_balanced(struct cross *x, struct check *c, const struct canary_v
         *q = (struct own_query){
             check_text(c, "%.80s", m->name), check_text(c, "%s", text),
             cross_copy_node(x, node_get(node_item(v->metrics, i), "templateVariables"), 0),
-            cd->own_queries};
+            cd->own_queries, probe_filter_applies(s, m)};
         cd->own_queries = q;
     }
 }
@@ -154,11 +156,14 @@ static const char *counted_probe(const struct shared_service *s, const struct ow
     const char *query = rendered(s, q);
 
     if (query && s->balancing.deployment == NULL)
-        return query_may_count_probe(arena, query, is_promql, NULL) ? "probes" : NULL;
+        return !q->drops_usual_probes && query_may_count_probe(arena, query, is_promql, NULL)
+                   ? "probes"
+                   : NULL;
     for (struct probe_walk w = {0}; query && balancing_next_probe(s->balancing.deployment, &w);) {
         const char *path = or_default(containers_probe_path(arena, w.probe), GRPC_PROBE_PATH);
 
-        if (query_may_count_probe(arena, query, is_promql, path))
+        if (!(q->drops_usual_probes && probe_filter_has_path(path)) &&
+            query_may_count_probe(arena, query, is_promql, path))
             return arena_printf(arena, "the probe %.100s", path);
     }
     return NULL;
@@ -173,7 +178,7 @@ static struct doubt doubt_of_template(const struct shared_service *s, const stru
 {
     const struct summary *o = cross_meant(s->p->x, s->cd, KIND_METRIC_TEMPLATE, r->ns, r->name);
     const struct own_query q = {node_text(node_get(r->metric, "name")), o ? o->source.query : NULL,
-                                node_get(r->metric, "templateVariables"), NULL};
+                                node_get(r->metric, "templateVariables"), NULL, false};
 
     if (o == NULL)
         return (struct doubt){q.metric, "probes",

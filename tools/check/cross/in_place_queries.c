@@ -82,7 +82,9 @@ static void read_metric(struct cross *x, struct check *c, const struct canary_vi
         const char *key = check_text(c, ANNOTATION_PREFIX "%s.%s", judged[i].annotation, m->name);
         const struct node *at = node_at(v->metadata, "annotations", key, NULL);
 
-        add(c, q, judged[i].text, at ? at : metric, check_text(c, ".metadata.annotations.%s", key));
+        if (at || m->series) /* a count that follows from the query has the same selector */
+            add(c, q, judged[i].text, at ? at : metric,
+                check_text(c, ".metadata.annotations.%s", key));
     }
 }
 
