@@ -56,9 +56,9 @@ static enum command_outlook guard_abort(const struct command_context *c, const s
 {
     const struct target_version *target = &plan->target;
     const bool is_ahead = *target->revision && !has_begun(o, target);
+    const revision_t next = text_revision(target->revision);
 
-    if (o->is_quick_revert ||
-        (is_ahead && outlook_reverts_quickly(o, text_revision(target->revision), c->order.now_ms))) {
+    if (o->is_quick_revert || (is_ahead && outlook_reverts_quickly(o, next, c->order.now_ms))) {
         plan->why = "is skipped, because it returns to an earlier version; name it to abort that";
         return COMMAND_SPARED;
     }
