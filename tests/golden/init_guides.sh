@@ -27,7 +27,7 @@ test_a_stopped_prometheus_costs_no_canary() {
     export name=web service=services/shop/web
     mkdir -p deploy tests $service
     cp "$guides/shop/app.yaml" deploy/
-    cp -R "$guides/helm" web && cp -R web chart && cp -R "$guides/kustomize" app
+    cp -R "$guides/helm" web && cp -R web chart && cp -R web umbrella && cp -R "$guides/kustomize" app
     coalmine init deploy/app.yaml | tee canary.yaml app/canary/canary.yaml $service/canary.yaml >deploy/canary.yaml
     echo '{}' >prod.yaml
     echo 'helm template web ./web -n shop' | tee helm.sh >render && chmod +x helm.sh render
@@ -38,7 +38,7 @@ test_a_stopped_prometheus_costs_no_canary() {
         PATH=$PATH:. bash -c "$command" </dev/null >said 2>&1 || true
         grep 'cannot ask Prometheus' said $service/init.txt || fail "$(cat said $service/init.txt)"
         manifests | diff before -
-        [[ $command == *'&&'*' mv '* ]] || fail 'the file is not moved on the condition of exit 0'
+        [[ $command == *'&&'*@(' mv '|' >>')* ]] || fail 'the file is not moved on the condition of exit 0'
         count=$((count + 1))
     done < <(commands)
     [ $count -ge 10 ]
