@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """How many recorded faults does the Canary of `coalmine init` stop, and how many good releases?
 
-    bench/faults.py [--saved]
+    bench/faults.py [--saved] [--shared]
 
 A real Prometheus serves the data on loopback. For each service, `init` writes a Canary, and `audit` counts its false
 rollbacks. `audit --incident` then replays each fault, and a good version that is 20% slower.
 With --saved, `test` also runs on each Canary, and on each incident that `audit --save` writes.
+With --shared, each service gets the one analysis of docs/guides/many-services.md in place of its fitted Canary.
 
 The data is in $FAULTS, or else in ../shared/data/faults; docs/design/detection.md describes it. The binary is in $BUILD.
 Exit: 0 the result is as good as published, 1 it is worse or an answer is missing, 77 skipped.
@@ -18,6 +19,7 @@ import json
 import math
 import os
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -26,6 +28,7 @@ import time
 import urllib.request
 
 STOPPED_LEAST = 40  # faults
+STOPPED_LEAST_SHARED = 33
 LOST_MOST = 0.02  # of the good releases
 STOPS = 0.95  # a fault is stopped if so many of its replays are rolled back
 
@@ -192,6 +195,15 @@ spec:
 '''
 
 
+def shared_canary(name: str) -> str:
+    """The guide's Canary, with Istio's routes and series, which `init` chooses for these services too."""
+    with open(f'{ROOT}/docs/guides/many-services.md') as page:
+        text = page.read().split('## One analysis for all services')[1].split('```yaml\n')[1].split('```')[0]
+    text = text.replace('{{ .Release.Name }}', name).replace('provider: kubernetes', 'provider: istio')
+    text = re.sub(r'(?m)^ +coalmine.dev/in-place: .*\n', '', text).replace('metadata:\n', 'metadata:\n  namespace: shop\n')
+    return re.sub(r'coalmine.dev/series: .*', 'coalmine.dev/series: istio', text)
+
+
 class Cli:
     """Each workload has a folder with its manifests. An answer that is missing is None."""
 
@@ -219,6 +231,11 @@ class Cli:
         self.put(name, 'canary.yaml', canary)
         return canary
 
+    def share(self, name: str) -> str:
+        self.put(name, 'app.yaml', deployment(name))
+        self.put(name, 'canary.yaml', shared_canary(name))
+        return shared_canary(name)
+
     def chance(self, name, key, *words):
         done = self.run(name, 'audit', 'deploy/canary.yaml', '--prometheus', self.url, '-o', 'json', '--threads', '1',
                         *words)
@@ -235,10 +252,10 @@ class Cli:
         return {0: True, 1: False}.get(self.run(name, 'test', path).returncode) if exists else None
 
 
-def measure(cli, faults, saves):
+def measure(cli, faults, saves, write_canary):
     """The chances of a rollback: by fault; and by service for the same version and for one that is 20% slower."""
     # `init` reads the present, so it runs before the data grows old.
-    canaries = {service: cli.init(f'w-{service}') for service in sorted({f['service'] for f in faults.values()})}
+    canaries = {service: write_canary(f'w-{service}') for service in sorted({f['service'] for f in faults.values()})}
     same = {s: cli.chance(f'w-{s}', 'falseRollbacks', '--runs', '500') for s in canaries}
     slower = {s: cli.replay(f'w-{s}-slower', text.replace(f'w-{s}', f'w-{s}-slower')) for s, text in canaries.items()}
     bad = {name: cli.replay(f'w-{name}', canaries[f['service']].replace(f"w-{f['service']}", f'w-{name}'),
@@ -249,12 +266,12 @@ def measure(cli, faults, saves):
 
 # ---- the result ----
 
-def report(faults, bad, same, slower):
+def report(faults, bad, same, slower, least):
     """Returns whether the result is as good as published."""
     missing = [f'{name} ({what})' for what, chances in (('fault', bad), ('same version', same), ('slower', slower))
                for name, p in chances.items() if p is None]
     stopped = sum((p or 0) >= STOPS for p in bad.values())
-    is_good = not missing and stopped >= STOPPED_LEAST
+    is_good = not missing and stopped >= least
     for name, p in bad.items():
         if p is not None and p < STOPS:
             print(f"{name} ({faults[name]['kind']} in {faults[name]['service']}): rolled back with chance {p:.2f}")
@@ -267,7 +284,7 @@ def report(faults, bad, same, slower):
         is_good = is_good and lost < LOST_MOST
         print(f'{what}: {lost:.1%} rolled back on average (wanted: under {LOST_MOST:.0%}), '
               f'and {max(known):.1%} in the worst of {len(chances)} services')
-    print(f'{stopped} of {len(bad)} faults are stopped (wanted: at least {STOPPED_LEAST})')
+    print(f'{stopped} of {len(bad)} faults are stopped (wanted: at least {least})')
     return is_good
 
 
@@ -288,7 +305,8 @@ def report_tests(cli, services, bad):
 def main():
     options = argparse.ArgumentParser(usage=__doc__)
     options.add_argument('--saved', action='store_true')
-    saves = options.parse_args().saved
+    options.add_argument('--shared', action='store_true')
+    saves, shares = options.parse_args().saved, options.parse_args().shared
     data = os.environ.get('FAULTS', f'{ROOT}/../shared/data/faults')
     if not os.path.exists(f'{data}/faults.csv'):
         print(f'skipped: no faults in {data}')
@@ -299,9 +317,10 @@ def main():
     healthy, faults, rows = read(data)
     with tempfile.TemporaryDirectory() as folder, serve(folder, workloads(healthy, faults, rows)) as url:
         cli = Cli(folder, url)
-        bad, same, slower = measure(cli, faults, saves)
+        bad, same, slower = measure(cli, faults, saves, cli.share if shares else cli.init)
         has_answers = not saves or report_tests(cli, same, bad)
-        return 0 if report(faults, bad, same, slower) and has_answers else 1
+        least = STOPPED_LEAST_SHARED if shares else STOPPED_LEAST
+        return 0 if report(faults, bad, same, slower, least) and has_answers else 1
 
 
 if __name__ == '__main__':
