@@ -20,6 +20,16 @@ bool relative_limit(const struct answer *a, double *ret_limit_ms)
     return true;
 }
 
+struct threshold_range relative_bounds_of(const struct metric_spec *m, const struct answer *a)
+{
+    struct threshold_range b;
+
+    metric_bounds(m, &b);
+    if (m->judge.is_relative)
+        b.has_max = relative_limit(a, &b.max);
+    return b;
+}
+
 /* A version that is being reverted may have been quick because it was broken. */
 bool relative_compares(const struct metric_check *c)
 {
@@ -59,6 +69,8 @@ bool relative_measure(const struct metric_check *c, ms_t window_ms,
     enum read_result got;
     double primary_ms = 0;
 
+    if (c->metric->judge.is_relative)
+        a->has_primary_value = false;
     if (!relative_may_fail(c->metric, a->value) || !relative_compares(c))
         return true;
     if (a->canary_requests == 0) {

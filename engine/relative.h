@@ -26,6 +26,8 @@ static inline bool relative_may_fail(const struct metric_spec *m, double value)
 double relative_limit_beside(double primary_ms);
 /* Get the limit of a relative metric's answer. Returns false if it has none, and so passes. */
 bool relative_limit(const struct answer *a, double *ret_limit_ms);
+/* The bounds in force for an answer of any metric: its own, or the limit of a relative one. */
+struct threshold_range relative_bounds_of(const struct metric_spec *m, const struct answer *a);
 /* Do both versions serve the same kind of requests in this check, and should they be alike? */
 bool relative_compares(const struct metric_check *c);
 /* Does the primary's value of `m` tell whether the primary fails or refuses its requests? */

@@ -5,6 +5,7 @@
 #include "adapters/flight/release.h"
 
 #include "engine/evidence.h"
+#include "engine/relative.h"
 
 /* How many alike ticks are stored in a wait that can last for ever, and at any other place. */
 #define WAITING_TICKS_MAX 32u
@@ -36,16 +37,17 @@ static uint64_t place_of(const struct status *s)
  * Compare a metric's value with its bounds. Returns 1 if it is below them, 2 if above, and 0 if it
  * is within them or `ask` is not a metric query.
  */
-static uint64_t side_of_bounds(const struct spec *spec, const struct ask *ask, double value)
+static uint64_t side_of_bounds(const struct spec *spec, const struct ask *ask,
+                               const struct answer *a)
 {
     struct threshold_range b;
 
     if (ask->kind != ASK_METRIC || ask->index >= spec->analysis.metric_count)
         return 0;
-    metric_bounds(&spec->analysis.metrics[ask->index], &b);
-    if (b.has_min && value < b.min)
+    b = relative_bounds_of(&spec->analysis.metrics[ask->index], a);
+    if (b.has_min && a->value < b.min)
         return 1;
-    return b.has_max && value > b.max ? 2 : 0;
+    return b.has_max && a->value > b.max ? 2 : 0;
 }
 
 void release_add_to_pattern(struct release_tick *t, const struct ask *ask, const struct answer *a)
@@ -58,7 +60,7 @@ void release_add_to_pattern(struct release_tick *t, const struct ask *ask, const
                                a->target_paused,
                                a->alerts_denied,
                                a->is_frozen,
-                               side_of_bounds(t->spec, ask, a->value)};
+                               side_of_bounds(t->spec, ask, a)};
 
     t->pattern = (uint32_t)mix(t->pattern, fields, sizeof fields / sizeof *fields);
 }

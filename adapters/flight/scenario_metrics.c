@@ -11,6 +11,7 @@
 #include "engine/evidence.h"
 #include "engine/judge.h"
 #include "engine/num.h"
+#include "engine/relative.h"
 #include "engine/text.h"
 
 #define LAST_STAYS 500 /* samples for which the last value of a series goes on */
@@ -345,14 +346,17 @@ static cJSON *with_primary(const struct writing *w, uint32_t index, cJSON *canar
 
         if (w->ticks->ticks[i].kind != TICK_ANALYSIS)
             continue;
-        if (h && h->answer.has_primary_value)
+        if (h && m->judge.is_relative && h->answer.outcome == OUTCOME_OK)
+            last = relative_bounds_of(m, &h->answer).has_max ? h->answer.primary_value
+                                                             : h->answer.value; /* it passes */
+        else if (h && h->answer.has_primary_value)
             last = h->answer.primary_value;
         else if (h && !word_of_answer(w, h) && would_become_disaster(m, &h->answer))
             last = (double)NAN;
-        matters |= num_is_nan(last) || evidence_is_outside(m, last);
+        matters |= m->judge.is_relative || num_is_nan(last) || evidence_is_outside(m, last);
         values[count++] = last;
     }
-    if (!matters || !(m->judge.excused_by_primary || m->judge.disaster > 0))
+    if (!matters || !judge_asks_primary(&m->judge))
         return canary;
     return build_object("canary", canary, "primary",
                         scenario_series(m, values, count, w->spec->analysis.interval_ms), NULL);

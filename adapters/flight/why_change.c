@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/flight/why_int.h"
+#include "engine/relative.h"
 
 #define THRESHOLD_MORE 64 /* so much higher ones are tried */
 
@@ -28,6 +29,10 @@ struct trial {
 
 static void set_bound(struct metric_spec *m, const struct why_check *c, double value)
 {
+    if (m->judge.is_relative) { /* a written bound ends the comparison */
+        m->judge.is_relative = false;
+        m->has_range = m->range.has_max = true;
+    }
     if (m->judge.has_bound && m->judge.low_is_bad == c->too_low)
         m->judge.bound = value;
     if (!m->has_range)
@@ -221,6 +226,12 @@ static bool is_clearly_broken(const struct explaining *e, size_t check)
     return 2 * far >= count;
 }
 
+static const char *bound_now(const struct explaining *e, const struct why_check *c,
+                             const struct metric_spec *m)
+{
+    return m->judge.is_relative ? RELATIVE_TEXT : why_amount(e->arena, m, c->bound);
+}
+
 /* Describe a new bound, such as "a minimum of 97.4%". */
 static const char *bound_words(const struct explaining *e, const struct why_check *c,
                                const struct metric_spec *m, double value)
@@ -251,7 +262,7 @@ static bool try_bound(struct explaining *e, size_t check)
     end = try(t, &unknown);
     if (end == ENDING_UNKNOWN)
         add(e, &(struct why_change){.path = c->path,
-                                    .from = why_amount(e->arena, m, c->bound),
+                                    .from = bound_now(e, c, m),
                                     .also = unknown,
                                     .would = ENDING_UNKNOWN});
     if (end != ENDING_PROMOTED)
@@ -270,7 +281,7 @@ static bool try_bound(struct explaining *e, size_t check)
     if (is_far_beyond(c, t.value))
         return false;
     change = (struct why_change){.path = c->path,
-                                 .from = why_amount(e->arena, m, c->bound),
+                                 .from = bound_now(e, c, m),
                                  .to = bound_words(e, c, m, t.value),
                                  .value = t.value,
                                  .fewer_than = high < widest ? e->spec->analysis.threshold : 0};
@@ -306,7 +317,7 @@ static void try_all_bounds(struct explaining *e)
         const struct metric_spec *m = metric_of(e, first);
         double value = why_round(first->value, first->too_low);
         struct why_change change = {.path = first->path,
-                                    .from = why_amount(e->arena, m, first->bound),
+                                    .from = bound_now(e, first, m),
                                     .to = bound_words(e, first, m, value),
                                     .value = value,
                                     .also = arena_strdup(e->arena, strbuf_str(&also))};

@@ -441,6 +441,8 @@ enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum chec
 
     if (digit != DIGIT_OUT && digit != DIGIT_FEW_BAD)
         return case_is_always_empty(c, m) ? FAILED_SHORT_WINDOW : FAILED_WITHOUT_REQUESTS;
+    if (m->spec->judge.is_relative) /* both versions have the same slow minutes */
+        return FAILED_BY_CHANCE;
     while (latency && mark + 1 < c->bucket_count &&
            (mark == 0 || c->bounds[mark] <= metric_bound_ms(m)))
         mark++;

@@ -137,6 +137,12 @@ bool may_excuse_outage(const struct stage *s, const struct watched *w, const str
 
 /* ---- good, bad or unclear ---- */
 
+static bool is_mean_without_bound(const cJSON *metric)
+{
+    return strcmp(asked_metric_name(metric), METRIC_MEAN_DURATION) == 0 &&
+           !json_get(metric, "thresholdRange") && !json_get(metric, "threshold");
+}
+
 static enum quality quality_of_reading(const struct stage *s, const struct watched *w,
                                        const cJSON *metric, const struct story_reading *r)
 {
@@ -146,6 +152,11 @@ static enum quality quality_of_reading(const struct stage *s, const struct watch
 
     if (r->kind != READING_VALUE)
         return QUALITY_UNCLEAR;
+    /* Whether a slower version fails depends on its requests, and on the primary's errors. */
+    if (is_mean_without_bound(metric))
+        return old.kind == READING_VALUE && r->value <= 2 * old.value && asked_by(s, w).last_step > 0
+                   ? QUALITY_GOOD
+                   : QUALITY_UNCLEAR;
     if (!reading_is_bad(r, metric))
         return starts_with(judge, "threshold") || r->value == old.value ? QUALITY_GOOD
                                                                         : QUALITY_UNCLEAR;

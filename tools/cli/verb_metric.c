@@ -8,6 +8,7 @@
 #include "adapters/metrics/queries/builtin.h"
 #include "adapters/metrics/promql/promql_text.h"
 #include "adapters/metrics/providers/types.h"
+#include "engine/relative.h"
 #include "tools/args/flight_args.h"
 #include "tools/args/login_args.h"
 #include "tools/args/process.h"
@@ -258,7 +259,10 @@ static void add_value(struct strbuf *line, const struct asked *q)
 
     strbuf_adds(line, isnan(q->value) ? "NaN" : "");
     status_add_value(line, "", check);
-    strbuf_adds(line, b->has_min || b->has_max ? "" : ", and the Canary has no bound for it");
+    if (q->metric->judge.is_relative)
+        strbuf_adds(line, ", which a release compares with " RELATIVE_TEXT);
+    else if (!b->has_min && !b->has_max)
+        strbuf_adds(line, ", and the Canary has no bound for it");
     json_free(check);
 }
 
@@ -467,6 +471,8 @@ static void print_json(const struct asked *q, const struct warnings *w)
         build_str(asked_verdict_name(q->verdict)), "text", build_str(valued ? "" : q->text), NULL);
     if (q->has_requests)
         build_set(line, "requests", build_int((int64_t)q->requests));
+    if (q->metric->judge.is_relative)
+        build_set(line, "relative", build_bool(true));
     if (q->unanswered > 0)
         build_set(line, "unanswered", build_int(q->unanswered));
     if (w->count > 0)

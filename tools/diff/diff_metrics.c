@@ -8,7 +8,7 @@
 #include "adapters/metrics/queries/builtin.h"
 #include "engine/counted.h"
 #include "engine/judge.h"
-#include "engine/judge.h"
+#include "engine/relative.h"
 #include "tools/prove/policy.h"
 #include "tools/whatif/usual.h"
 
@@ -150,6 +150,11 @@ static bool allows_more(const struct whatif_setup *before, const struct metric_s
 
     if (metrics_change_units(before, was, after, is))
         return worst_allowed(after, is) > worst_allowed(before, was) + ROUNDING;
+    /* An assumed latency is fitted to the new bound, and so says nothing about it. */
+    if (was->judge.is_relative && !is->judge.is_relative && before->healthy.latency_from &&
+        kind_of(after, is) != POLICY_PASSES)
+        return worst_allowed(after, is) >
+               relative_limit_beside(latency_mean(&before->healthy.latency));
     /* A bound that no value can break has checked nothing. */
     old.has_min = old.has_min && (kind == POLICY_PASSES || old.min > 0);
     old.has_max = old.has_max && (kind != POLICY_SUCCESS_RATE || old.max < 100);
@@ -262,7 +267,8 @@ bool metrics_replace_gather(const struct whatif_setup *before, const struct what
 static bool has_same_test(const struct judge_spec *a, const struct judge_spec *b)
 {
     return a->kind == b->kind && a->k == b->k && a->n == b->n && a->min_samples == b->min_samples &&
-           a->disaster == b->disaster && a->excused_by_primary == b->excused_by_primary;
+           a->disaster == b->disaster && a->excused_by_primary == b->excused_by_primary &&
+           a->is_relative == b->is_relative;
 }
 
 const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *before,

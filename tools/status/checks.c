@@ -9,6 +9,7 @@
 #include "adapters/flight/why.h"
 #include "engine/facts.h"
 #include "engine/pod_split.h"
+#include "engine/relative.h"
 
 /* ---- which values belong to the newest release ---- */
 
@@ -92,7 +93,7 @@ bool checks_never_ran(const struct outlook *o)
 /* ---- the last check of each metric ---- */
 
 /* The result of one metric's last check. */
-struct metric_check {
+struct metric_result {
     int64_t at_ms; /* 0 = nothing is known */
     double value;
     bool valued;
@@ -100,7 +101,7 @@ struct metric_check {
 };
 
 /* Fill in `c` from an Event that says why the metric did not pass. Always returns true. */
-static bool failed_in(struct metric_check *c, const struct canary_event *t,
+static bool failed_in(struct metric_result *c, const struct canary_event *t,
                       const struct event_text *r)
 {
     bool none = r->id == EVENT_M_RATE_NONE || r->id == EVENT_M_DUR_NONE ||
@@ -134,11 +135,34 @@ static bool is_beyond(const struct metric_spec *m, double value)
     return m->judge.kind == JUDGE_THRESHOLD && is_outside_bounds(m, value);
 }
 
+/* Is the value above the limit that a relative metric had at this point of the status's history? */
+static bool is_above_primary(const struct outlook *o, const struct metric_spec *m, uint32_t point,
+                             double value)
+{
+    double primary;
+
+    return m->judge.is_relative && m->judge.kind == JUDGE_THRESHOLD &&
+           last_check_old_value(&o->last_check, m->name, point, &primary) &&
+           value > relative_limit_beside(primary);
+}
+
+/* Return the primary's mean with which a relative metric was last compared, or NaN if it was not. */
+static double compared_with(const struct outlook *o, const struct metric_spec *m)
+{
+    double value;
+
+    for (uint32_t i = o->last_check.point_count; m->judge.is_relative && i > first_point(o); i--)
+        if (last_check_value(&o->last_check, m->name, i - 1, &value))
+            return last_check_old_value(&o->last_check, m->name, i - 1, &value) ? value
+                                                                                : (double)NAN;
+    return (double)NAN;
+}
+
 /*
  * Find this release's newest value of metric `index` in the status's history of checks. The last
  * tick may lack it, because a check stops at the first metric that fails.
  */
-static struct metric_check check_in_course(const struct outlook *o, uint32_t index)
+static struct metric_result check_in_course(const struct outlook *o, uint32_t index)
 {
     const struct metric_spec *m = &o->canary.spec.analysis.metrics[index];
     const struct last_check *c = &o->last_check;
@@ -147,17 +171,18 @@ static struct metric_check check_in_course(const struct outlook *o, uint32_t ind
 
     for (uint32_t i = c->point_count; i > first; i--)
         if (last_check_value(c, m->name, i - 1, &value))
-            return (struct metric_check){c->points[i - 1].at_ms, value, true,
-                                         is_beyond(m, value) ? "fail" : "pass", NULL};
-    return (struct metric_check){0};
+            return (struct metric_result){
+                c->points[i - 1].at_ms, value, true,
+                is_beyond(m, value) || is_above_primary(o, m, i - 1, value) ? "fail" : "pass", NULL};
+    return (struct metric_result){0};
 }
 
 /* Find this release's newest check of metric `index`, in the Events or in the status. */
-static struct metric_check newest_check(const struct telling *tell, uint32_t index)
+static struct metric_result newest_check(const struct telling *tell, uint32_t index)
 {
     const struct outlook *o = tell->o;
     const struct metric_spec *m = &o->canary.spec.analysis.metrics[index];
-    struct metric_check c = {0}, in_course = check_in_course(o, index);
+    struct metric_result c = {0}, in_course = check_in_course(o, index);
     /* A tick goes on after an observed metric has failed, or to roll back. All its Events count. */
     const bool goes_on = m->observe_only || o->status.phase == PHASE_FAILED;
 
@@ -170,12 +195,12 @@ static struct metric_check newest_check(const struct telling *tell, uint32_t ind
         if (c.at_ms > 0 && (!goes_on || t->at_ms + TOGETHER_MS < c.at_ms))
             break;
         if (r->index == index && r->id == EVENT_M_RECOVERS && cJSON_IsNumber(value))
-            return (struct metric_check){t->at_ms, value->valuedouble, true, "wait", NULL};
+            return (struct metric_result){t->at_ms, value->valuedouble, true, "wait", NULL};
         if (r->index == index && (observed || event_holder(r) == HOLDER_METRIC) &&
             failed_in(&c, t, r))
             break;
         if (cJSON_IsNumber(value))
-            c = (struct metric_check){t->at_ms, value->valuedouble, true,
+            c = (struct metric_result){t->at_ms, value->valuedouble, true,
                                       is_beyond(m, value->valuedouble) ? "fail" : "pass", NULL};
     }
     /* Checks at a closed gate have no Event of their own. */
@@ -245,7 +270,7 @@ static bool has_uncounted_bad_value(const struct outlook *o)
 
     for (uint32_t i = 0; i < a->metric_count; i++) {
         const struct metric_spec *m = &a->metrics[i];
-        const struct metric_check c = check_in_course(o, i);
+        const struct metric_result c = check_in_course(o, i);
         const bool forgives = m->judge.kind == JUDGE_CONSECUTIVE || m->judge.kind == JUDGE_K_OF_N;
 
         if (!c.valued || m->observe_only || is_excused(o, m))
@@ -302,11 +327,15 @@ static cJSON *build_check(const struct telling *tell, uint32_t index)
 {
     const struct outlook *o = tell->o;
     const struct metric_spec *m = &o->canary.spec.analysis.metrics[index];
-    struct metric_check c = newest_check(tell, index);
+    struct metric_result c = newest_check(tell, index);
+    const double primary = compared_with(o, m);
+    const bool is_slower = c.valued && !isnan(primary) && c.value > relative_limit_beside(primary);
     struct threshold_range bounds;
     bool forgiven;
 
-    if (c.valued && is_beyond(m, c.value) && is_excused(o, m))
+    if (is_slower && (m->judge.kind == JUDGE_THRESHOLD || o->status.phase == PHASE_FAILED))
+        c.verdict = "fail";
+    if (c.valued && (is_slower || is_beyond(m, c.value)) && is_excused(o, m))
         c.verdict = "wait";
     forgiven = c.valued && is_beyond(m, c.value) && is_forgiven(o, m, c.at_ms);
     if (forgiven)
@@ -321,7 +350,9 @@ static cJSON *build_check(const struct telling *tell, uint32_t index)
         build_time(c.at_ms), "windowMs", build_int(metric_window_ms(m)), "query",
         build_text_or_null(query_of(o, m, tell->kube)), "error", build_text_or_null(c.error),
         "observeOnly", m->observe_only ? build_bool(true) : NULL, "unit", build_given(why_unit(m)),
-        "forgiven", forgiven ? build_bool(true) : NULL, NULL);
+        "forgiven", forgiven ? build_bool(true) : NULL, "relative",
+        m->judge.is_relative ? build_bool(true) : NULL, "primary",
+        isnan(primary) ? NULL : cJSON_CreateNumber(primary), NULL);
 }
 
 cJSON *build_checks(const struct telling *tell)
@@ -364,7 +395,8 @@ static cJSON *build_point(const struct outlook *o, uint32_t point)
         if (!last_check_value(c, m->name, point, &value))
             continue;
         build_set(values, m->name, cJSON_CreateNumber(value));
-        if (is_beyond(m, value) && !is_forgiven(o, m, c->points[point].at_ms))
+        if ((is_beyond(m, value) && !is_forgiven(o, m, c->points[point].at_ms)) ||
+            is_above_primary(o, m, point, value))
             build_append(failed, build_str(m->name));
         if (last_check_old_value(c, m->name, point, &value)) {
             primary = primary ? primary : build_object(NULL);

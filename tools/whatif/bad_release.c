@@ -6,6 +6,7 @@
 #include "adapters/store/sweep.h"
 #include "engine/judge.h"
 #include "engine/least.h"
+#include "engine/relative.h"
 #include "tools/whatif/set_path.h"
 
 static uint32_t metric_count(const struct spec *spec)
@@ -35,6 +36,14 @@ static bool compares(const struct spec *spec, const struct policy_options *o, bo
     return false;
 }
 
+static const struct metric_spec *relative_metric(const struct spec *spec)
+{
+    for (uint32_t i = 0; i < metric_count(spec); i++)
+        if (spec->analysis.metrics[i].judge.is_relative)
+            return &spec->analysis.metrics[i];
+    return NULL;
+}
+
 static bool is_slow(const struct spec *spec, const struct policy_options *o,
                     const struct whatif_model *model)
 {
@@ -44,6 +53,12 @@ static bool is_slow(const struct spec *spec, const struct policy_options *o,
         return model->slowdown > 1;
     if (!model->latency)
         return false;
+    if (relative_metric(spec)) {
+        const double mean_ms = model_latency_mean(model, LATENCY_NO_BOUND);
+
+        if (mean_ms > relative_limit_beside(mean_ms / model->slowdown))
+            return true;
+    }
     for (uint32_t i = 0; i < metric_count(spec); i++)
         if (latency_bound(&spec->analysis.metrics[i], o->kinds[i], &bound_ms) &&
             (policy_is_mean(o->quantiles[i])
@@ -96,6 +111,8 @@ void release_note_what_is_bad(struct whatif_plan *plan, struct arena *arena)
     for (uint32_t i = 0; i < metric_count(spec) && !plan->model.history; i++)
         if (latency_bound(&spec->analysis.metrics[i], o.kinds[i], &bound_ms))
             strbuf_addf(&text, ", or %s above %g ms", spec->analysis.metrics[i].name, bound_ms);
+    if (relative_metric(spec) && !plan->model.history)
+        strbuf_addf(&text, ", or %s above " RELATIVE_TEXT, relative_metric(spec)->name);
     if (compares(spec, &o, false))
         strbuf_adds(&text, ", or more errors than the old version");
     if (plan->model.history || compares(spec, &o, true))

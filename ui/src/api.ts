@@ -91,6 +91,9 @@ export interface Check {
   observeOnly?: boolean;
   /** The value is out of bounds, but only one of few requests was bad. */
   forgiven?: boolean;
+  /** A mean without a bound. `primary` is the primary's mean, if the last check has compared them. */
+  relative?: boolean;
+  primary?: number;
   unit?: "%" | "ms";
   at: string | null;
   windowMs: number | null;

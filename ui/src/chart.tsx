@@ -14,6 +14,7 @@ export interface Series {
   metric: string;
   min?: number | null;
   max?: number | null;
+  relative?: boolean;
   /** Without `good` nobody has judged the value. */
   points: { at: number; value: number | null; good?: boolean }[];
   /** The old version's values. */

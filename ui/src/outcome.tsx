@@ -13,6 +13,8 @@ interface RunRow {
   metric?: string;
   verdict?: string;
   value?: number | null;
+  /** A mean without a bound, whose `max` follows from the primary. */
+  relative?: boolean;
   /** The check has passed without data, so it has no value. */
   assumed?: boolean;
   min?: number;
@@ -193,7 +195,9 @@ export function Course({ run }: { run: Run }) {
         promoted && row.atMs === back ? { at: row.atMs, weight: 100, promoted } : { at: row.atMs, weight: shareOf(row) },
       );
     if (row.kind !== "check" || !row.metric || row.assumed) continue;
-    const series = metrics.get(row.metric) ?? { metric: row.metric, min: row.min, max: row.max, points: [] };
+    // The limit of a relative metric changes with each check, so the chart has no line for it.
+    const limits = row.relative ? { relative: true } : { min: row.min, max: row.max };
+    const series: Series = metrics.get(row.metric) ?? { metric: row.metric, ...limits, points: [] };
     series.points.push({ at: row.atMs, value: row.value ?? null, good: row.verdict === "pass" });
     metrics.set(row.metric, series);
   }

@@ -117,9 +117,10 @@ const metricUnits: Record<string, string> = {
   "request-4xx-rate": "%",
 };
 export const unitOf = (metric: string) => metricUnits[metric] ?? "";
-export function bounds(c: { metric: string; min?: number | null; max?: number | null }): string {
+export function bounds(c: { metric: string; min?: number | null; max?: number | null; relative?: boolean }): string {
   const unit = unitOf(c.metric);
   const parts = [];
+  if (c.relative) return "at most twice the primary's mean";
   if (c.min != null) parts.push(`at least ${number(c.min)}${unit}`);
   if (c.max != null) parts.push(`at most ${number(c.max)}${unit}`);
   return parts.join(", ");
