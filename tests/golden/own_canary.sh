@@ -97,11 +97,11 @@ test_only_mirror_weight_of_the_requests_is_copied() {
     exits 0 "$coalmine" explain c.yaml
     says '20% of the traffic mirrored'
     canary 'iterations: 5, mirror: true, mirrorWeight: 10' 'request-success-rate: threshold min-samples=200'
-    exits 1 "$coalmine" test c.yaml --rps 10 # a window has 60 requests
-    exits 0 "$coalmine" test c.yaml --rps 100
+    exits 1 "$coalmine" test c.yaml --rps 0.5 # the wait and the deadline bring 75 requests
+    exits 0 "$coalmine" test c.yaml --rps 10
 }
 test_a_history_is_mirrored_by_the_weight_too() {
-    canary 'iterations: 5, mirror: true, mirrorWeight: 1' 'request-success-rate: threshold min-samples=200'
+    canary 'iterations: 5, mirror: true, mirrorWeight: 1' 'request-success-rate: threshold min-samples=2000'
     exits 0 "$coalmine" audit c.yaml --rps 50 --since 2d --runs 100 -o json
     holds '.canaries[0].falseRollbacks.p == 1'
 }

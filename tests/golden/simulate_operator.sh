@@ -16,7 +16,7 @@ shows 0 'test/pay: Initialized at 10s; max canary traffic: 0%' tests/swarm/route
 shows 0 '1m25s  *▶ restart {"mesh-provider":"kubernetes"}' tests/swarm/edits/another-mesh-provider.yaml
 shows 0 'test/podinfo: Initialized at 1m15s' tests/swarm/edits/another-target.yaml
 # Flagger releases when its options change. The timeline shows that, and does not judge it.
-shows 0 'test/podinfo: Failed at 1m45s' - <tests/swarm/configs/config-tracking-switched-on.yaml
+shows 0 'test/podinfo: Failed at 1m35s' - <tests/swarm/configs/config-tracking-switched-on.yaml
 shows 0 'test/podinfo: Succeeded at 1.m' --profile flagger-1.44 tests/swarm/configs/config-tracking-switched-on.yaml
 shows 0 '⚠ some requests meet no ready pod' tests/swarm/pod-failures/canary-crashes.yaml
 shows 2 'a run of the whole operator prints only a timeline; leave out --db' tests/swarm/capacity/peak.yaml --db "$work/run.db"
