@@ -105,10 +105,10 @@ static const struct mode {
     {"tests/golden/stored/in-place-0.19.0.jsonl", "podinfo"},
 };
 
-static void take_over(const struct mode *m)
+static void take_over(const struct mode *m, int64_t at_ms)
 {
-    w.now_ms = LEFT_AT_MS - w.start_ms;
-    simkube_advance(w.k, LEFT_AT_MS);
+    w.now_ms = at_ms - w.start_ms;
+    simkube_advance(w.k, at_ms);
     simkube_set_guard(w.k, false); /* it would take the ReplicaSets for new ones */
     load(m->path);
     simkube_set_guard(w.k, true);
@@ -144,7 +144,7 @@ static void expect_only_ten_pods_of(const struct mode *m, const char *image)
 
 START_TEST(a_good_version_is_promoted_from_its_next_step)
 {
-    take_over(&modes[_i]);
+    take_over(&modes[_i], LEFT_AT_MS);
     run_until("Succeeded");
     ck_assert(opworld_events_hold(&w, "canary weight 40"));
     ck_assert(!opworld_events_hold(&w, "canary weight 20"));
@@ -158,10 +158,32 @@ END_TEST
 
 START_TEST(a_bad_version_leaves_all_pods_to_the_old_one)
 {
-    take_over(&modes[_i]);
+    take_over(&modes[_i], LEFT_AT_MS);
     w.metric = 50;
     run_until("Failed");
     expect_only_ten_pods_of(&modes[_i], "podinfo:1");
+}
+END_TEST
+
+/* ---- from 0.20.0 ---- */
+
+#define GATHERED_UNTIL_MS INT64_C(1799507600000) /* 2027-01-09T15:13:20Z */
+
+/* As above, but its first check has gathered 1,900 of 100,000 requests in two intervals. */
+static const struct mode gathering = {"tests/golden/stored/gather-0.20.0.jsonl", "podinfo-primary"};
+
+START_TEST(a_release_that_gathers_takes_its_next_step_and_waits_there)
+{
+    take_over(&gathering, GATHERED_UNTIL_MS);
+    w.counts[0][0] = 1900;
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert(opworld_events_hold(&w, "canary weight 40"));
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Progressing");
+    w.counts[0][0] = 200000;
+    run_until("Succeeded");
+    ck_assert(!opworld_events_hold(&w, "canary weight 20"));
+    ck_assert(!opworld_events_hold(&w, "New revision detected"));
+    expect_only_ten_pods_of(&gathering, "podinfo:2");
 }
 END_TEST
 
@@ -174,6 +196,8 @@ static const struct test tests[] = {
     GROUP("from 0.19.0", .setup = setup, .teardown = teardown),
     TEST_EACH(a_good_version_is_promoted_from_its_next_step, modes),
     TEST_EACH(a_bad_version_leaves_all_pods_to_the_old_one, modes),
+    GROUP("from 0.20.0", .setup = setup, .teardown = teardown),
+    TEST(a_release_that_gathers_takes_its_next_step_and_waits_there),
 };
 
 int main(void)
