@@ -7,6 +7,7 @@
 
 #include "adapters/loadtester/command.h"
 #include "adapters/loadtester/internal.h"
+#include "adapters/manifest/task_types.h"
 
 #define STACK_BYTES (512u * 1024u)
 
@@ -395,10 +396,8 @@ static void know_secrets(struct loadtester *l, const struct payload *p)
 
 void handle_task(struct loadtester *l, struct server_call *c, const struct payload *p)
 {
-    static const char *const types[] = {"cmd",     "bash",    "helm",     "helmv3",
-                                        "kubectl", "concord", "ngrinder", NULL};
     const char *type = metadata(p, "type"), *what;
-    bool background, known = false;
+    bool background, known;
     struct strbuf b = STRBUF_INIT;
     struct arena *arena;
     struct job *t;
@@ -410,8 +409,7 @@ void handle_task(struct loadtester *l, struct server_call *c, const struct paylo
     }
     know_secrets(l, p);
     type = type ? type : "cmd";
-    for (size_t i = 0; types[i]; i++)
-        known |= strcmp(types[i], type) == 0;
+    known = is_task_type(type);
     background = strcmp(type, "cmd") == 0 || strcmp(type, "ngrinder") == 0;
     if (!known || (strcmp(type, "cmd") == 0 && !metadata(p, "cmd"))) {
         strbuf_addf(&b, known ? "cmd not found in metadata" : "unknown task type %s", type);

@@ -42,11 +42,9 @@ struct tell_op {
 struct tell_job {
     struct release *release; /* the answers of the rollout under way; see explain.c */
     uint64_t release_key;    /* which spec that release has */
-    uint64_t flight_key;     /* which spec was recorded last */
     uint32_t alerts_key;     /* a hash of the status and the target that the last alert was about */
     uint32_t alerts_sent;    /* a bit for each enum alert_id that was sent about them */
     int32_t flight_pods;     /* replica-based steps: this release's pods in the flight record */
-    char flight_hash[20];    /* the last recorded spec's hash; "" = never recorded */
     uint8_t sync_reason, held_reason; /* the last seen reasons of InSync and Held */
     char *target;                     /* the target's name; NULL = the same as the Canary's */
 };
