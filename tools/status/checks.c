@@ -246,13 +246,30 @@ static bool is_excused(const struct outlook *o, const struct metric_spec *m)
            o->waiting.what != FOR_NOTHING;
 }
 
+/* The count of a template follows from its query, which the Canary does not show. */
+static bool may_forgive(const struct outlook *o, const struct metric_spec *m)
+{
+    return m->judge.forgives_one ||
+           (m->template_name && m->judge.kind == JUDGE_THRESHOLD && !m->observe_only &&
+            deviates(&o->canary.spec, COUNTED_REQUESTS));
+}
+
+/* Has the check of `at_ms` given no verdict, because the primary was out of bounds too? */
+static bool met_outage(const struct outlook *o, int64_t at_ms)
+{
+    const struct last_check *c = &o->last_check;
+
+    return c->message && c->at_ms + TOGETHER_MS >= at_ms &&
+           event_text_read(&o->canary.spec, c->message).id == EVENT_M_OUTAGE;
+}
+
 /*
  * Has a value out of bounds from `at_ms` failed no check, because only one of few requests was bad?
  * The status keeps no counts, so that is known only if no check has failed since.
  */
 static bool is_forgiven(const struct outlook *o, const struct metric_spec *m, int64_t at_ms)
 {
-    if (!m->judge.forgives_one || m->judge.excused_by_primary || m->warms_up ||
+    if (!may_forgive(o, m) || m->judge.excused_by_primary || m->warms_up || met_outage(o, at_ms) ||
         o->status.phase == PHASE_FAILED || json_bool(o->record, "byPerson", false))
         return false;
     if (o->status.failed_checks == 0 && (phase_facts[o->status.phase] & F_ANALYSING))

@@ -267,12 +267,18 @@ static struct holder by_failed_check(const struct outlook *o)
     return h;
 }
 
-static bool has_min_samples(const struct spec *spec)
+/* Return the number of requests below which the Canary allows no promotion, or 0. */
+static uint64_t demanded_requests(const struct spec *spec)
 {
-    for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
-        if (spec->analysis.metrics[i].judge.min_samples > 0)
-            return true;
-    return false;
+    uint64_t requests = 0;
+
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+
+        if (!m->observe_only && m->judge.min_samples > requests)
+            requests = m->judge.min_samples;
+    }
+    return requests;
 }
 
 static const char *advice_on_denial(const struct outlook *o)
@@ -302,7 +308,7 @@ static const char *advice_on_quiet_service(const struct outlook *o)
     const struct spec *spec = &o->canary.spec;
     const bool has_step_left =
         pace_has_weights(spec) && pace_next_weight(spec, o->status.canary_weight) > 0;
-    const char *then = "is then promoted";
+    const char *then = "is then promoted", *condition = "on few requests";
 
     if (pace_is_at_manual_step(spec, &o->status) || spec_has_hooks(spec, HOOK_CONFIRM_PROMOTION) ||
         (has_step_left && spec_has_hooks(spec, HOOK_CONFIRM_TRAFFIC_INCREASE)))
@@ -311,10 +317,13 @@ static const char *advice_on_quiet_service(const struct outlook *o)
         then = "then goes on with its group";
     else if (has_step_left || pace_watch_checks(spec) > 0)
         then = "then gets all traffic";
+    if (demanded_requests(spec) > 0)
+        condition = arena_printf(o->arena, "if it has had %llu requests, or else is rolled back",
+                                 (unsigned long long)demanded_requests(spec));
     return arena_printf(o->arena,
-                        "unless a check fails, the new version %s on few requests; more traffic "
-                        "shortens the wait",
-                        then);
+                        "unless a check fails, the new version %s %s; more traffic shortens the "
+                        "wait",
+                        then, condition ? condition : "");
 }
 
 /*
@@ -337,12 +346,11 @@ static const char *advice_for(const struct outlook *o)
         return NULL;
     if (metric_without_series(o))
         return EMPTY_METRIC_ADVICE;
-    if (o->waiting.what == FOR_REQUESTS && spec_gather_checks(&o->canary.spec) > 0)
-        return "wait, or send traffic to get the verdict sooner";
-    if (o->waiting.what == FOR_REQUESTS && has_min_samples(&o->canary.spec) &&
+    if (o->waiting.what == FOR_REQUESTS && demanded_requests(&o->canary.spec) > 0 &&
         o->last_check.message &&
         event_text_read(&o->canary.spec, o->last_check.message).id == EVENT_M_WAIT)
-        return "send traffic, or remove min-samples from the annotation of the metric's judge";
+        return "send traffic, or lower gather or min-samples in the annotation of the metric's "
+               "judge";
     return *advice ? advice : NULL;
 }
 

@@ -7,7 +7,6 @@
 #include "adapters/flight/pod_words.h"
 #include "adapters/manifest/in_place.h"
 #include "adapters/operator/command_advice.h"
-#include "engine/counted.h"
 #include "engine/duration.h"
 #include "tools/status/checks.h"
 
@@ -380,9 +379,8 @@ cJSON *serving_build(const struct outlook *o, const cJSON *pods)
     say_how_to_scale(list, o, pods);
     say_who_promoted(list, o);
     if (outlook_had_few_requests(o))
-        build_append(list, build_strf("this release passed on few requests, after waiting %s for "
-                                      "more, so a mild fault may have gone unnoticed",
-                                      duration_text(COUNTED_WAIT_MS).text));
+        build_append(list, build_str("this release passed on few requests, so a mild fault may "
+                                     "have gone unnoticed"));
     say_of_running_release(list, o);
     if (o->canary.spec.in_place && say_pods_differ(list, o, pods))
         return list;

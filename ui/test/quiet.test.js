@@ -120,7 +120,7 @@ test("at its end the release is promoted, and says that it passed on few request
   const page = await viewWait("quiet");
   await world.withoutOperator(() => skipWait("quiet"));
   await page.getByText("Its last release was promoted on few requests.").waitFor();
-  await page.getByText(/^This release passed on few requests, after waiting 15m for more/).waitFor();
+  await page.getByText(/^This release passed on few requests, so a mild fault may have gone unnoticed/).waitFor();
   await picture(page, "quiet-promoted");
   assert.match(await status("quiet"), /this release passed on few requests/);
   assert.match(await status(), /app:1 → app:2, passed on few requests/);
