@@ -21,12 +21,32 @@ struct heard {
     struct answer answer;
 };
 
+/* Was this value of `m` out of bounds only because of one bad request, in a check that counted? */
+bool heard_was_forgiven(const struct metric_spec *m, const struct heard *h);
+
 /*
  * The number of later ticks that were merged into a similar stored one, and the time of the last.
  */
 struct tick_repeats {
     uint32_t count;
     ms_t last_ms;
+};
+
+/* One step of the engine, as a flight record has it. */
+struct decided_step {
+    struct ask ask;
+    const struct note *notes; /* its Events and alerts */
+    uint32_t note_count;
+    bool is_answered; /* by the next answer of the tick */
+};
+
+/* What the recording operator decided in a tick. Today's engine may decide differently. */
+struct decided {
+    struct status before, after;
+    struct waiting waiting; /* after the tick */
+    uint8_t counted_wait;   /* enum counted_wait, after the tick */
+    uint32_t step_count;
+    struct decided_step steps[];
 };
 
 struct release_tick {
@@ -38,6 +58,7 @@ struct release_tick {
     uint32_t pattern;               /* a hash that alike ticks share */
     uint32_t heard_at, heard_count; /* in release.heard */
     const char *said; /* of a record: its events, "phase\nmessage\0" each, and an empty one */
+    const struct decided *decided; /* of a record; else NULL */
     /* Of a record with a gap: where it stood, if the tick before left it elsewhere; or NULL. */
     const struct rollout *stood;
     struct tick_repeats *repeats; /* or NULL */
@@ -68,6 +89,7 @@ struct release {
     struct arena *tick_arena;       /* of the last tick's texts: `arena`, or one that it owns */
     size_t tick_bytes;              /* in such arenas of earlier ticks */
     uint64_t place;                 /* a hash of the status before the last tick */
+    const char *other_version;      /* another version has recorded some of its ticks; or NULL */
 };
 
 /*
@@ -123,8 +145,14 @@ enum ending {
     ENDING_REPLACED,    /* by a newer revision */
     ENDING_INITIALIZED, /* no release: the first installation */
     ENDING_UNKNOWN,     /* it asked what nobody had asked */
+    ENDING_NOT_COMPARABLE, /* see release_is_comparable() */
 };
 const char *ending_name(enum ending e); /* "promoted", "rolled back", ... */
+/* A replay of such a release goes on after the last recorded tick, because it may take longer. */
+static inline bool ending_is_verdict(enum ending e)
+{
+    return e == ENDING_PROMOTED || e == ENDING_ROLLED_BACK;
+}
 /*
  * Name an ending for people. A promotion that has missed its deadline (`is_late`) also ends as
  * ENDING_ROLLED_BACK, although the primary keeps the new version.
@@ -169,8 +197,12 @@ struct play {
     /* An old answer of a hook or metric serves too, however old, and from whatever share of the
      * traffic; else for one interval, and only from the same share or a greater one. */
     bool assume_last;
-    bool as_recorded; /* decide what was decided: each answer is that of then */
-    bool go_on;       /* after the last tick of the release, until it has an ending */
+    /*
+     * Report what was decided. A record's decisions are read, and on_step gets a rollout with only
+     * its status, its wait and the canary's weight. The operator's own release is decided again.
+     */
+    bool as_recorded;
+    bool go_on; /* after the last tick of the release, until it has an ending */
 };
 uint64_t release_key(const struct spec *spec, const struct ask *ask); /* struct heard.about */
 /*
@@ -178,5 +210,12 @@ uint64_t release_key(const struct spec *spec, const struct ask *ask); /* struct 
  * -ENOMEM.
  */
 int release_play(const struct release *r, const struct play *how, struct played *ret);
+/*
+ * Check whether the unchanged Canary reproduces the release's recorded ending. If it does not, a
+ * replay with a changed Canary says nothing about the change. Returns 1, 0 or -ENOMEM.
+ */
+[[nodiscard]] int release_is_comparable(const struct release *r);
+/* Say why a release is not comparable, in `arena`. Returns NULL if memory runs out. */
+const char *release_why_not_comparable(const struct release *r, struct arena *arena);
 
 #endif

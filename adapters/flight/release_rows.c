@@ -82,10 +82,10 @@ static void put_beginning(const struct reader *r)
 
 static void put_end(const struct reader *r)
 {
-    static const uint8_t results[ENDING_UNKNOWN + 1] = {[ENDING_PROMOTED] = ROLLOUT_SUCCEEDED,
-                                                        [ENDING_ROLLED_BACK] = ROLLOUT_FAILED,
-                                                        [ENDING_CANCELLED] = ROLLOUT_CANCELLED,
-                                                        [ENDING_REPLACED] = ROLLOUT_SUPERSEDED};
+    static const uint8_t results[ENDING_REPLACED + 1] = {[ENDING_PROMOTED] = ROLLOUT_SUCCEEDED,
+                                                         [ENDING_ROLLED_BACK] = ROLLOUT_FAILED,
+                                                         [ENDING_CANCELLED] = ROLLOUT_CANCELLED,
+                                                         [ENDING_REPLACED] = ROLLOUT_SUPERSEDED};
     const enum ending ending = r->release->ending;
 
     if (ending >= ENDING_PROMOTED && ending <= ENDING_REPLACED)

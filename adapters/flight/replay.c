@@ -6,7 +6,6 @@
 
 #include "adapters/flight/code.h"
 #include "adapters/flight/gaps.h"
-#include "adapters/flight/older_state.h"
 #include "adapters/flight/ticks.h"
 
 /* One tick being decided again. */
@@ -17,6 +16,8 @@ struct again {
     struct rollout rollout;
     struct step step;
     struct replay_tick *told;
+    /* Another version keeps another state, so only its requests and messages are compared. */
+    bool is_own_version;
 };
 
 /*
@@ -94,42 +95,19 @@ static int read_before(struct again *a)
     if (why)
         return recording_bad(r, a->t->tick, -1, "before", why);
     code_rollout(&again, &a->rollout);
-    if (strcmp(strbuf_str(&again), a->t->before) != 0 && !older_state_is(a->t->before))
+    if (a->is_own_version && strcmp(strbuf_str(&again), a->t->before) != 0)
         rc = recording_bad(r, a->t->tick, -1, "before", "is not as this program writes it");
     strbuf_release(&again);
     return rc;
-}
-
-/* The recorded state after the tick, as this release would write it. */
-static const char *recorded_end(struct again *a)
-{
-    struct strbuf text = STRBUF_INIT;
-    struct rollout end;
-    const char *upgraded;
-
-    if (!older_state_is(a->t->after) || decode_rollout(a->record->arena, a->t->after, &end))
-        return a->t->after;
-    code_rollout(&text, &end);
-    upgraded = arena_strdup(a->record->arena, strbuf_str(&text));
-    strbuf_release(&text);
-    return upgraded ? upgraded : a->t->after;
 }
 
 static void compare_end(struct again *a)
 {
     struct strbuf after = STRBUF_INIT;
 
-    if (a->t->after && older_state_lacks_steps(a->t->after))
-        a->rollout.stored.steps = a->rollout.status.steps = STEPS_UNKNOWN;
-    if (a->t->after && older_state_counts_due(a->t->after)) {
-        for (int i = 0; i < JUDGED_METRICS_MAX; i++)
-            a->rollout.release.judges[i].surprise = 0;
-    }
-
     code_rollout(&after, &a->rollout);
-    if (a->t->after)
-        (void)same(a, (int64_t)a->t->step_count - 1, "state after the tick", recorded_end(a),
-                   strbuf_str(&after));
+    (void)same(a, (int64_t)a->t->step_count - 1, "state after the tick", a->t->after,
+               strbuf_str(&after));
     strbuf_release(&after);
 }
 
@@ -149,7 +127,7 @@ static int decide_again(struct again *a)
         if (!same_step(a, n))
             return 0;
         if (t->steps[n].answer == NULL) {
-            if (t->after)
+            if (t->after && a->is_own_version)
                 compare_end(a);
             return n + 1 == t->step_count
                        ? 0
@@ -213,7 +191,8 @@ static int replay_tick(struct recording *r, const struct recorded_tick *t, struc
         return recording_bad(r, t->tick, -1, "row", "is too large");
     a->record = r;
     a->t = t;
-    told.version = spec->version;
+    told.other_version = spec->other_version;
+    a->is_own_version = spec->other_version == nullptr;
     a->spec = &spec->decoded->spec;
     a->told = &told;
     look_for_gap(r, t, gaps, &told);

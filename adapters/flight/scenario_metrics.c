@@ -88,30 +88,25 @@ static const struct heard *heard_in(const struct release *r, const struct releas
     return found;
 }
 
-/*
- * Return the source that stands for the Event `id` of a check, or NULL if the metric's value does.
- * With `gather`, an old value may be all that a query finds of a canary that has fallen silent.
- */
-static const char *verdict_word(unsigned id)
-{
-    if (id == EVENT_M_WAIT || id == EVENT_M_QUIET || id == EVENT_M_OBSERVED_FEW)
-        return "few";
-    if (id == EVENT_M_RATE_NONE || id == EVENT_M_DUR_NONE || id == EVENT_M_INL_NONE ||
-        id == EVENT_M_TPL_NONE)
-        return "none";
-    return NULL;
-}
-
 /* The verdict of a check whose wait counts against the deadline. It is no source of a scenario. */
 static const char no_requests[] = "neither version had requests";
 
-/* Like verdict_word(), for a metric with the rules of engine/counted.h. */
-static const char *counted_word(const struct note *n, const struct heard *h,
-                                const struct rollout *r)
+/*
+ * Return the source that stands for the Event `id` about the answer `a`, or NULL if the metric's
+ * value does. An old value may be all that a query finds of a canary that has fallen silent.
+ */
+static const char *verdict_word(unsigned id, const struct answer *a, const struct rollout *r)
 {
-    if (n->id == EVENT_M_WAIT || n->id == EVENT_M_QUIET || n->id == EVENT_M_RECOVERS)
-        return r->release.gathering.wait != COUNTED_NO_WAIT ? "few" : no_requests;
-    return n->id == EVENT_M_FEW && h->answer.outcome != OUTCOME_OK ? "good" : NULL;
+    const bool spends_deadline = a->counted_ms > 0 && r->release.gathering.wait == COUNTED_NO_WAIT;
+
+    if (id == EVENT_M_WAIT || id == EVENT_M_QUIET || id == EVENT_M_RECOVERS)
+        return spends_deadline ? no_requests : "few";
+    if (id == EVENT_M_RATE_NONE || id == EVENT_M_DUR_NONE || id == EVENT_M_INL_NONE ||
+        id == EVENT_M_TPL_NONE)
+        return "none";
+    if (id == EVENT_M_FEW && a->outcome != OUTCOME_OK)
+        return "good";
+    return id == EVENT_M_OBSERVED_FEW ? "few" : NULL;
 }
 
 /* Let the `count` checks before the answer `h` fail, which had waited for its metric. */
@@ -136,12 +131,8 @@ static void note_verdicts(void *ctx, const struct release_tick *tick, ms_t at_ms
     for (uint32_t i = 0; tick && step && i < step->note_count; i++) {
         const struct note *n = &step->notes[i];
         const struct heard *h = n->kind == NOTE_EVENT ? heard_in(w->ticks, tick, n->index) : NULL;
-        const char *word = NULL;
+        const char *word = h ? verdict_word(n->id, &h->answer, rollout) : NULL;
 
-        if (h)
-            word = judge_counts(&tick->spec->analysis.metrics[h->index].judge)
-                       ? counted_word(n, h, rollout)
-                       : verdict_word(n->id);
         if (word)
             w->verdicts[h - w->ticks->heard] = word;
         if (h && n->id == EVENT_M_DEAD)
@@ -165,22 +156,17 @@ bool recorded_verdicts(struct writing *w)
  */
 static const char *word_of_answer(const struct writing *w, const struct heard *h)
 {
-    const struct judge_spec *judge = &w->spec->analysis.metrics[h->index].judge;
-    const bool is_scarce =
-        h->answer.outcome == OUTCOME_OK && h->answer.canary_requests < judge->min_samples;
+    const struct metric_spec *m = &w->spec->analysis.metrics[h->index];
+    const char *verdict = w->verdicts[h - w->ticks->heard];
 
-    if (judge_counts(judge) && w->verdicts[h - w->ticks->heard])
-        return w->verdicts[h - w->ticks->heard];
-    if (judge_counts(judge))
-        return counted_forgives(&w->spec->analysis.metrics[h->index], &h->answer) &&
-                       !h->answer.is_pending
-                   ? "good"
-                   : NULL;
-    if (!judge_gathers(judge))
+    if (!judge_counts(&m->judge))
         return NULL;
-    if (h->is_extra) /* the engine has not evaluated it */
-        return is_scarce ? "few" : NULL;
-    return w->verdicts[h - w->ticks->heard];
+    if (verdict)
+        return verdict;
+    if (h->is_extra && h->answer.outcome == OUTCOME_OK && h->answer.counted_ms == 0 &&
+        h->answer.canary_requests < m->judge.min_samples)
+        return "few"; /* the engine has not evaluated it */
+    return heard_was_forgiven(m, h) && !h->answer.is_pending ? "good" : NULL;
 }
 
 static cJSON *value_source(const struct writing *w, uint32_t index, double value)
@@ -227,15 +213,19 @@ static cJSON *source_of_answer(const struct writing *w, const struct heard *h)
 
 /*
  * Return the source for the time after the record, whose last answer is `h`. A wait for requests
- * or for the store ends there, unless it has ended the release. Otherwise any later policy would
- * roll back too.
+ * or for the store ends there, or any later policy would roll back too. If it has ended the
+ * release, no requests follow, because they would start a second try.
  */
 static cJSON *source_after(const struct writing *w, const struct heard *h)
 {
     const bool has_waited = is_same_text(word_of_answer(w, h), "few") || awaited_store(w, h);
-    const bool has_value = !w->lacked_requests && h->answer.outcome == OUTCOME_OK && has_waited;
+    const bool has_value = h->answer.outcome == OUTCOME_OK && has_waited;
 
-    if (has_value && counted_forgives(&w->spec->analysis.metrics[h->index], &h->answer))
+    if (w->lacked_requests && is_same_text(word_of_answer(w, h), "few"))
+        return error_source(w, &(struct answer){.text = no_requests});
+    if (w->lacked_requests)
+        return source_of_answer(w, h);
+    if (has_value && heard_was_forgiven(&w->spec->analysis.metrics[h->index], h))
         return build_str("good");
     return has_value ? value_source(w, h->index, h->answer.value) : source_of_answer(w, h);
 }

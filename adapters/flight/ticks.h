@@ -34,7 +34,7 @@ struct recorded_spec {
     const struct canary *decoded;
     cJSON *canary;
     struct canary_options options; /* what else the process read it with */
-    const char *version;           /* of the program */
+    const char *other_version;     /* of the program, or NULL if it was this version */
 };
 
 struct recording {

@@ -183,6 +183,7 @@ static const char *pod_share_of(const struct story *s, const struct recorded_rel
 
 static void count(struct story *s, const struct recorded_release *r, const struct played *p)
 {
+    const bool is_known = p->ending != ENDING_UNKNOWN && p->ending != ENDING_NOT_COMPARABLE;
     struct replay_outcome *o = &s->outcome;
     struct replay_release told = {.ns = s->ns,
                                   .name = s->name,
@@ -190,6 +191,7 @@ static void count(struct story *s, const struct recorded_release *r, const struc
                                   .group = s->spec ? s->spec->group : NULL,
                                   .was = r->ending,
                                   .would = p->ending,
+                                  .is_flipped = is_known && p->ending != r->ending,
                                   .recorded = end_of(&r->end, r->at_ms),
                                   .changed = end_of(&p->status, p->at_ms)};
 
@@ -202,6 +204,8 @@ static void count(struct story *s, const struct recorded_release *r, const struc
         if (o->undecided == NULL)
             o->undecided = told.undecided;
     }
+    if (p->ending == ENDING_NOT_COMPARABLE)
+        told.not_comparable = release_why_not_comparable(r->ticks, s->arena);
     o->recorded = told.recorded;
     o->changed = told.changed;
     o->ticks += r->ticks->tick_count;
@@ -213,7 +217,8 @@ static void count(struct story *s, const struct recorded_release *r, const struc
         return;
     o->releases++;
     o->unknown += p->ending == ENDING_UNKNOWN;
-    o->flipped += p->ending != ENDING_UNKNOWN && p->ending != r->ending;
+    o->not_comparable += p->ending == ENDING_NOT_COMPARABLE;
+    o->flipped += told.is_flipped;
     if (s->change->on_release)
         s->change->on_release(s->ctx, &told);
 }
@@ -227,14 +232,26 @@ static void close_canary(struct story *s)
     s->was = NULL;
 }
 
+/* Replay a release with the change, if it is comparable. Returns 0 or -ENOMEM. */
+static int play_changed(struct story *s, const struct recorded_release *r, struct played *ret)
+{
+    const struct play how = {.spec = changed_spec,
+                             .on_step = s->on_line ? on_step : NULL,
+                             .ctx = s,
+                             .assume_last = s->change->assume_last,
+                             .go_on = ending_is_verdict(r->ending)};
+    const int is_comparable = release_is_comparable(r->ticks);
+
+    if (is_comparable != 0)
+        return is_comparable < 0 ? is_comparable : release_play(r->ticks, &how, ret);
+    (void)changed_spec(s, r->ticks->ticks[0].spec); /* a wrong change is still an error */
+    *ret = (struct played){.ending = ENDING_NOT_COMPARABLE, .status = r->end, .at_ms = r->at_ms};
+    return 0;
+}
+
 static bool play(void *ctx, const struct recorded_release *r)
 {
     struct story *s = ctx;
-    struct play how = {.spec = changed_spec,
-                       .on_step = s->on_line ? on_step : NULL,
-                       .ctx = s,
-                       .assume_last = s->change->assume_last,
-                       .go_on = r->ending == ENDING_PROMOTED || r->ending == ENDING_ROLLED_BACK};
     struct played played;
 
     if (strcmp(s->ns, r->ns) != 0 || strcmp(s->name, r->name) != 0) {
@@ -245,7 +262,7 @@ static bool play(void *ctx, const struct recorded_release *r)
     s->outcome.ns = s->ns;
     s->outcome.name = s->name;
     s->release = r;
-    if (release_play(r->ticks, &how, &played) != 0) {
+    if (play_changed(s, r, &played) != 0) {
         snprintf(s->reterr, s->reterr_size, "out of memory");
         s->rc = -ENOMEM;
     }

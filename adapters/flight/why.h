@@ -92,6 +92,7 @@ struct why {
     size_t check_count;
     const struct why_change *changes;
     size_t change_count;
+    const char *not_comparable; /* why no change could be tried, or NULL */
     bool is_shared; /* the old version has failed a check too */
     bool is_whole; /* its beginning is known */
     bool is_late;  /* it is in phase Failed only until the primary is ready with the new version */

@@ -210,7 +210,9 @@ static void add_change(const struct why_change *c, struct strbuf *line)
         return;
     }
     if (c->would == ENDING_ROLLED_BACK) {
-        strbuf_addf(line, "a value above %s would only have delayed the rollback", c->from);
+        strbuf_addf(line,
+                    "a value above %s would only have delayed the rollback, if nothing had changed",
+                    c->from);
         return;
     }
     if (c->to == NULL)
@@ -225,6 +227,12 @@ static void print_changes(struct page *p, const struct why *w)
 {
     struct strbuf line = STRBUF_INIT;
 
+    if (w->not_comparable) {
+        heading(p, "No other settings were tried");
+        strbuf_addf(&line, "This release is not comparable: %s.", w->not_comparable);
+        paragraph(p, strbuf_str(&line));
+        strbuf_release(&line);
+    }
     if (w->change_count == 0)
         return;
     heading(p, "What would have changed it");
@@ -327,7 +335,8 @@ static void print_json(const struct why *w, struct strbuf *out)
                      kube_time_json(w->began_ms), "at", kube_time_json(w->at_ms), "canaryWeightMax",
                      build_int(w->weight_max), "failedChecks", build_int(w->failed), "threshold",
                      build_int(w->threshold), "whole", build_bool(w->is_whole), "checks", checks,
-                     "changes", changes, "change", build_str(w->change), NULL);
+                     "changes", changes, "notComparable", build_str(w->not_comparable), "change",
+                     build_str(w->change), NULL);
     json_add_to(out, page);
     strbuf_addc(out, '\n');
     json_free(page);

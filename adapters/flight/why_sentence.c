@@ -4,8 +4,6 @@
 #include "adapters/base/event_text.h"
 #include "adapters/base/shell_word.h"
 #include "adapters/flight/why_int.h"
-#include "engine/counted.h"
-#include "engine/duration.h"
 
 static const char *times(struct arena *arena, uint32_t count)
 {
@@ -54,7 +52,7 @@ static uint32_t forgiven_checks(const struct release *r, const char *name)
 
             if (h->kind == ASK_METRIC && h->index < an->metric_count &&
                 strcmp(an->metrics[h->index].name, name) == 0 &&
-                counted_forgives(&an->metrics[h->index], &h->answer))
+                heard_was_forgiven(&an->metrics[h->index], h))
                 count += 1 + (t->repeats ? t->repeats->count : 0);
         }
     }
@@ -73,8 +71,8 @@ static void say_accepted(const struct explaining *e, struct strbuf *out)
                         count == 1 ? "" : "s", m->name);
     }
     if (e->had_few_requests)
-        strbuf_addf(out, "; its last check passed on few requests, after waiting %s for more",
-                    duration_text(COUNTED_WAIT_MS).text);
+        strbuf_adds(out,
+                    "; its last check passed on few requests, because the wait for more was over");
 }
 
 static bool has_gap(const struct release *r)

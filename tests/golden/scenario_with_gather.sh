@@ -36,7 +36,8 @@ test_a_wait_at_the_end_of_the_record_does_not_stop_a_looser_canary() {
 }
 
 test_a_release_that_lacked_requests_is_not_tried_again() {
-    becomes_test flight-gather-too-few test/podinfo 'rolled back because request-success-rate had too few requests'
+    becomes_test flight-gather-too-few test/podinfo 'rolled back because request-success-rate could not be read'
+    grep -q 'neither version had requests' s.yaml
 }
 
 test_an_old_value_of_a_silent_canary_is_no_value() {

@@ -1,8 +1,12 @@
 #include "tests/support/lives.h"
 
 #include <check.h>
+#include <stdio.h>
 
 #include "adapters/base/strbuf.h"
+#include "testbed/swarm/swarm.h"
+
+enum { LIFE_SIZE_MAX = 1 << 16 };
 
 static int glob_in(const struct strbuf *folders, const char *names, int flags, glob_t *ret)
 {
@@ -29,4 +33,26 @@ void lives_list(glob_t *ret)
         strbuf_adds(&folders, "*/");
     }
     strbuf_release(&folders);
+}
+
+void life_read(struct arena *arena, const char *path, struct story *ret)
+{
+    char *source = arena_alloc(arena, LIFE_SIZE_MAX);
+    struct swarm_plan *plan = arena_alloc(arena, sizeof *plan);
+    FILE *file = fopen(path, "rb");
+    struct diags diags;
+    size_t len;
+
+    ck_assert(source && plan && file);
+    len = fread(source, 1, LIFE_SIZE_MAX, file);
+    ck_assert(fclose(file) == 0 && len < LIFE_SIZE_MAX);
+    diags_init(&diags, arena);
+    if (story_is_one(source, len)) {
+        ck_assert_int_eq(story_read(arena, &diags, path, source, len, ret), 0);
+    } else {
+        ck_assert_int_eq(swarm_plan_read(arena, &diags, path, source, len, plan), 0);
+        ck_assert_int_eq(swarm_plan_story(arena, plan, ret), 0);
+    }
+    diags_release(&diags);
+    ret->file = path;
 }

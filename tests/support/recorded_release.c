@@ -41,28 +41,35 @@ void recorded_teardown(void)
     remove_files();
 }
 
-void start_recording(struct flight_options options)
+struct flight *open_recording(struct flight_options options, struct deviations deviations,
+                              const char *mesh_provider, bool config_tracking)
 {
     struct strbuf names = STRBUF_INIT;
     struct flight_process process = {.began_ms = w.start_ms,
                                      .version = COALMINE_VERSION,
                                      .identity = "pod-1",
                                      .profile = "default",
-                                     .mesh_provider = "istio",
-                                     .config_tracking = true};
+                                     .mesh_provider = mesh_provider,
+                                     .config_tracking = config_tracking};
+    struct flight *opened;
     char error[300] = "";
     int rc;
 
     for (int d = 0; d < DEVIATION_COUNT; d++) { /* as the operator records them */
-        if (deviations_have(&w.options.deviations, (enum deviation)d))
+        if (deviations_have(&deviations, (enum deviation)d))
             strbuf_addf(&names, "%s%s", names.len ? "," : "", deviation_name((enum deviation)d));
     }
     process.deviations = strbuf_str(&names);
     options.path = path;
-    rc = flight_open(&options, &process, &flight, error, sizeof(error));
+    rc = flight_open(&options, &process, &opened, error, sizeof(error));
     ck_assert_msg(rc == 0, "%s", error);
-    w.options.flight = flight;
     strbuf_release(&names);
+    return opened;
+}
+
+void start_recording(struct flight_options options)
+{
+    w.options.flight = flight = open_recording(options, w.options.deviations, "istio", true);
 }
 
 void stop_recording(void)

@@ -15,6 +15,9 @@ extern struct flight *flight;
 
 void recorded_setup(void);
 void recorded_teardown(void);
+/* Open `path` for an operator with these options. start_recording() does so for the one of `w`. */
+struct flight *open_recording(struct flight_options options, struct deviations deviations,
+                              const char *mesh_provider, bool config_tracking);
 void start_recording(struct flight_options options);
 void stop_recording(void);
 

@@ -184,7 +184,7 @@ static const struct recorded {
     {"1m", {{1, 30, 1, 99}, {FOR_GOOD, 500, 0, 900}}, "Succeeded",
      "no check failed; one bad request was forgiven in 1 check of request-success-rate", "", false},
     {"1m", {{5, 51, 0, 80}, {FOR_GOOD, 500, 0, 900}}, "Succeeded", "no check failed", "", false},
-    {"1m", {{FOR_GOOD, 51, 0, 80}}, "Succeeded", "passed on few requests, after waiting 15m", "", false},
+    {"1m", {{FOR_GOOD, 51, 0, 80}}, "Succeeded", "passed on few requests, because the wait", "", false},
     {"1m", {{2, 51, 0, 80}, {FOR_GOOD, 0, 0, 0}}, "Succeeded", "passed on few requests", "", false},
     /* Chance explains twelve empty checks, which are more than the deadline allows. */
     {"1m", {{12, 0, 0, 1}, {FOR_GOOD, 500, 0, 900}}, "Succeeded", "no check failed", "", false},

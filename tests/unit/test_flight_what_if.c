@@ -109,7 +109,7 @@ START_TEST(where_nobody_had_asked_the_story_ends)
     fly("istio", STEPS, 50);
     ask_what_if("threshold", "9", false);
     ck_assert_int_eq(told.outcome.changed.phase, PHASE_PROGRESSING);
-    ck_assert_int_eq(told.outcome.changed.failed_checks, 3); /* as many as were measured */
+    ck_assert_int_eq(told.outcome.changed.failed_checks, 2); /* as many as were measured */
     ck_assert_ptr_null(strstr(strbuf_str(&told.lines), "+ Failed"));
 }
 END_TEST
@@ -420,12 +420,12 @@ START_TEST(what_the_engine_did_not_ask_is_in_the_record)
     fly_with_two_metrics();
     expect_all_the_same();
     ck_assert_int_eq(sql_int("SELECT count(*) FROM checks WHERE metric = 'queue' AND counted"), 0);
-    /* of both failed checks and of the rollback, which asked no metric at all */
+    /* of both failed checks */
     ck_assert_int_eq(sql_int("SELECT count(*) FROM checks WHERE metric = 'queue' AND value = 50"),
-                     3);
-    ck_assert_int_eq(sql_int("SELECT count(*) FROM checks WHERE NOT counted"), 4);
+                     2);
+    ck_assert_int_eq(sql_int("SELECT count(*) FROM checks WHERE NOT counted"), 2);
     ck_assert_int_eq(
-        sql_int("SELECT max(at_ms) - min(at_ms) FROM asides WHERE ask LIKE '%metric%'"), 20000);
+        sql_int("SELECT max(at_ms) - min(at_ms) FROM asides WHERE ask LIKE '%metric%'"), 10000);
     ck_assert_int_eq(flight_open_read(path, &db, error, sizeof(error)), 0);
     ck_assert_int_eq(releases_read(db, &all, explain, arena, error, sizeof(error)), 0);
     sqlite3_close(db);

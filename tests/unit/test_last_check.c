@@ -162,7 +162,7 @@ static void errors_begin(struct opworld *w)
 /* A release of fifty steps, of which the API server gets half of the Events. */
 START_TEST(the_status_tells_what_events_do_not)
 {
-    static const struct opworld_act acts[] = {{60000, release}, {455000, errors_begin}, {0, NULL}};
+    static const struct opworld_act acts[] = {{60000, release}, {465000, errors_begin}, {0, NULL}};
     struct opworld w;
     struct last_check c;
 

@@ -157,7 +157,7 @@ START_TEST(last_check)
     install("    metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]\n");
     opworld_run_for(&w, 30000);
     opworld_set_image(&w, "podinfo", "podinfo:2");
-    opworld_run_for(&w, 35000);
+    opworld_run_for(&w, 25000);
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Progressing");
     last_check_read(&c, arena, simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"));
     ck_assert_int_eq(c.message != NULL, _i == 0);

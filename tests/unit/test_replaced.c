@@ -17,7 +17,7 @@
 #include "tests/support/suite.h"
 
 enum { CUT_STEP = 29, PARTS = 8 };
-enum { CANARIES_MAX = 16, LIFE_SIZE_MAX = 1 << 16 };
+enum { CANARIES_MAX = 16 };
 
 static struct swarm *from;
 
@@ -166,24 +166,7 @@ static bool is_default_profile(const struct story *story)
 /* False for a life in Flagger's profile, which stores nothing beyond the status. */
 static bool read_life(struct arena *arena, const char *path, struct story *ret)
 {
-    char *source = arena_alloc(arena, LIFE_SIZE_MAX);
-    struct swarm_plan *plan = arena_alloc(arena, sizeof *plan);
-    FILE *file = fopen(path, "rb");
-    struct diags diags;
-    size_t len;
-
-    ck_assert(source && plan && file);
-    len = fread(source, 1, LIFE_SIZE_MAX, file);
-    ck_assert(fclose(file) == 0 && len < LIFE_SIZE_MAX);
-    diags_init(&diags, arena);
-    if (story_is_one(source, len)) {
-        ck_assert_int_eq(story_read(arena, &diags, path, source, len, ret), 0);
-    } else {
-        ck_assert_int_eq(swarm_plan_read(arena, &diags, path, source, len, plan), 0);
-        ck_assert_int_eq(swarm_plan_story(arena, plan, ret), 0);
-    }
-    diags_release(&diags);
-    ret->file = path;
+    life_read(arena, path, ret);
     ret->expectation_count = 0; /* they name times, which a restart moves */
     return is_default_profile(ret);
 }

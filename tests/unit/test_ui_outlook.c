@@ -331,6 +331,7 @@ START_TEST(a_rollback_that_is_due_happens)
 {
     w.metric = 50;
     opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_annotate(&w, "rollback", "next-tick");
     live_through();
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Failed");
     ck_assert_uint_gt(compare_with_what_came(PHASE_FAILED), 5);
@@ -482,6 +483,7 @@ START_TEST(a_gate_still_holds_after_other_news)
     opworld_run_for(&w, 30000);
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, 65000);
+    w.primary_metric = 100; /* an outage of both versions would fail no check at a gate */
     fail_checks();
     opworld_run_for(&w, 10000);
     w.metric = 100;
@@ -584,7 +586,7 @@ START_TEST(who_held_the_last_tick_holds_while_the_next_one_asks)
         ck_assert_msg(is_held || held_for == 0 || story[i].phase != PHASE_PROGRESSING,
                       "at %lld ms nothing holds it", (long long)story[i].at_ms);
     }
-    ck_assert_uint_gt(held_for, 10);
+    ck_assert_uint_ge(held_for, 10); /* from the first failed check to the second */
 }
 END_TEST
 

@@ -102,7 +102,7 @@ static bool write_scenario(void *out, const struct recorded_release *r)
     return true;
 }
 
-/* One tick waits, one starts the pods, one takes the first step, two fail, and one rolls back. */
+/* One tick waits, one starts the pods, one takes the first step, and two fail. */
 START_TEST(the_wait_for_a_window_is_read_as_one_tick)
 {
     struct strbuf scenario = STRBUF_INIT;
@@ -118,7 +118,7 @@ START_TEST(the_wait_for_a_window_is_read_as_one_tick)
                      0);
     sqlite3_close(db);
     ck_assert_msg(strstr(strbuf_str(&scenario), "2026-01-01T00:01:5") &&
-                      strstr(strbuf_str(&scenario), "finished: 50s"),
+                      strstr(strbuf_str(&scenario), "finished: 40s"),
                   "%s", strbuf_str(&scenario));
     strbuf_release(&scenario);
 }

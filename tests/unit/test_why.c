@@ -27,14 +27,16 @@ struct world {
     bool primary_is_late; /* the primary misses its deadline with the new version */
     enum command command; /* at the third tick */
     bool extras;          /* what the engine does not ask is asked for information */
+    bool next_tick;       /* as with `rollback: next-tick` */
 };
 
 static struct arena *arena;
 static const struct spec *spec;
 
-static void read_canary(const char *json, int32_t threshold, double min, double max)
+static void read_canary(const struct world *w, int32_t threshold, double min, double max)
 {
     const struct canary_options options = {.deviations = PROFILE_DEFAULT};
+    const char *json = w->canary;
     struct canary *canary = arena_alloc(arena, sizeof(*canary));
     cJSON *object = json_parse(json, strlen(json), NULL);
     struct diags diags;
@@ -45,6 +47,7 @@ static void read_canary(const char *json, int32_t threshold, double min, double 
         canary_read(arena, &diags, document_of_json(arena, "", object), &options, canary), 0);
     diags_release(&diags);
     json_free(object);
+    canary->spec.rolls_back_at_once = !w->next_tick;
     if (threshold)
         canary->spec.analysis.threshold = threshold;
     for (uint32_t i = 0; i < canary->spec.analysis.metric_count; i++) {
@@ -176,7 +179,7 @@ static struct why *explain(const struct world *w, int32_t threshold, double min,
     enum phase end;
     struct why *why;
 
-    read_canary(w->canary, threshold, min, max);
+    read_canary(w, threshold, min, max);
     end = fly(w, r);
     why = why_explain(r,
                       &(struct why_about){.ns = "prod",
@@ -194,7 +197,7 @@ static struct why *explain(const struct world *w, int32_t threshold, double min,
 
 static enum phase ends(const struct world *w, int32_t threshold, double min, double max)
 {
-    read_canary(w->canary, threshold, min, max);
+    read_canary(w, threshold, min, max);
     return fly(w, NULL);
 }
 
@@ -462,7 +465,8 @@ START_TEST(the_threshold_that_is_named_promotes_and_no_lower_one_does)
         {.canary = CANARY(""),
          .rate = {99.9, 97.4, 97.4, 97.4, 99.9},
          .duration = {120},
-         .extras = true},
+         .extras = true,
+         .next_tick = true}, /* so the good value after the last failed check is measured */
     };
     const struct world *w = &worlds[_i];
     int threshold = (int)change_of(explain(w, 0, 0, 0), "spec.analysis.threshold")->value;

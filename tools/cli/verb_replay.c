@@ -31,6 +31,8 @@ struct job {
     bool json, quiet;
     struct replay_choice choice;
     uint64_t ticks, different, cut_short, other_version, gaps;
+    struct strbuf versions; /* the other versions that have recorded ticks, in order */
+    char last_version[64];
 };
 
 /* ---- output ---- */
@@ -92,6 +94,10 @@ static void print_difference(const struct replay_tick *t)
     print_words(t->recorded);
     fputs("    decided:  ", stdout);
     print_words(t->decided);
+    if (t->other_version) {
+        fputs("    recorded by Coalmine ", stdout);
+        print_words(t->other_version);
+    }
 }
 
 static void print_gap(const struct replay_tick *t)
@@ -121,6 +127,10 @@ static void print_tick_json(const struct replay_tick *t)
         printf(",\"decided\":");
         print_json_text(t->decided);
     }
+    if (t->difference && t->other_version) {
+        printf(",\"recordedBy\":");
+        print_json_text(t->other_version);
+    }
     printf(",\"notes\":[");
     for (size_t i = 0, written = 0; i < t->note_count; i++) {
         size_t len = strlen(t->notes[i]);
@@ -133,13 +143,27 @@ static void print_tick_json(const struct replay_tick *t)
 
 /* ---- as it was ---- */
 
+static void note_version(struct job *j, const char *version)
+{
+    char name[sizeof j->last_version];
+
+    j->other_version++;
+    snprintf(name, sizeof name, "%s", version);
+    if (strcmp(name, j->last_version) == 0)
+        return;
+    memcpy(j->last_version, name, sizeof name);
+    strbuf_adds(&j->versions, j->versions.len > 0 ? ", then " : "");
+    quote_line(&j->versions, name);
+}
+
 static bool on_tick(void *ctx, const struct replay_tick *t)
 {
     struct job *j = ctx;
 
     j->ticks++;
     j->cut_short += t->cut_short;
-    j->other_version += strcmp(t->version ? t->version : "", COALMINE_VERSION) != 0;
+    if (t->other_version)
+        note_version(j, t->other_version);
     j->different += t->difference != NULL;
     j->gaps += t->gap;
     if (j->json) {
@@ -188,8 +212,8 @@ static int verify(struct job *j, sqlite3 *db)
     }
     if (j->other_version)
         fprintf(stderr,
-                "%s: %llu ticks were recorded by another version than " COALMINE_VERSION "\n",
-                j->file, (unsigned long long)j->other_version);
+                "%s: %llu ticks were recorded by another version than " COALMINE_VERSION ": %s\n",
+                j->file, (unsigned long long)j->other_version, strbuf_str(&j->versions));
     if (j->gaps && !j->json)
         printf("✗ %llu gap%s: what happened in between is not in this record\n",
                (unsigned long long)j->gaps, j->gaps == 1 ? "" : "s");
@@ -381,6 +405,7 @@ static int run(const struct args *args)
                     .quiet = args_has(args, "quiet")};
     int rc = j.arena ? work(&j) : EXIT_WORLD;
 
+    strbuf_release(&j.versions);
     arena_free(j.arena);
     return rc;
 }

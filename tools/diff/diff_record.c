@@ -31,15 +31,15 @@ static void on_release(void *ctx, const struct replay_release *r)
 {
     struct playing *p = ctx;
     struct recorded_change *c = p->c;
-    bool flipped = r->would != ENDING_UNKNOWN && r->would != r->was;
     const char *was = ending_text(r->was, r->recorded.is_late);
     const char *would = ending_text(r->would, r->changed.is_late);
     char began[KUBE_TIME_MAX];
 
     c->releases++;
     c->unknown += r->would == ENDING_UNKNOWN;
-    c->flipped += flipped;
-    if (!flipped || c->flipped > LINES_MAX)
+    c->not_comparable += r->would == ENDING_NOT_COMPARABLE;
+    c->flipped += r->is_flipped;
+    if (!r->is_flipped || c->flipped > LINES_MAX)
         return;
     kube_time_format(began, r->began_ms);
     strbuf_addf(&c->markdown, "| %s | %s | **%s** |\n", began, was, would);
@@ -99,6 +99,8 @@ void recorded_write_summary(struct strbuf *out, const struct recorded_change *c,
                 (unsigned long long)c->flipped, (unsigned long long)c->releases);
     if (c->unknown > 0)
         strbuf_addf(out, ", %llu unknown", (unsigned long long)c->unknown);
+    if (c->not_comparable > 0)
+        strbuf_addf(out, ", %llu not comparable", (unsigned long long)c->not_comparable);
     strbuf_adds(out, markdown ? ".\n\n" : ".\n");
 }
 
@@ -125,7 +127,8 @@ void recorded_write_json(struct strbuf *out, const struct recorded_change *c)
     if (c->asked)
         strbuf_addf(out,
                     ",\"recorded\":{\"releases\":%llu,\"flipped\":%llu,\"unknown\":%llu,"
-                    "\"flips\":[%s]}",
+                    "\"notComparable\":%llu,\"flips\":[%s]}",
                     (unsigned long long)c->releases, (unsigned long long)c->flipped,
-                    (unsigned long long)c->unknown, strbuf_str(&c->json));
+                    (unsigned long long)c->unknown, (unsigned long long)c->not_comparable,
+                    strbuf_str(&c->json));
 }

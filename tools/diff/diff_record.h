@@ -10,7 +10,7 @@
 /* How the recorded releases of one Canary would have ended under a new policy. */
 struct recorded_change {
     bool asked; /* a record was given */
-    uint64_t releases, flipped, unknown;
+    uint64_t releases, flipped, unknown, not_comparable;
     struct strbuf markdown, text, json; /* a line for each that ends otherwise */
 };
 

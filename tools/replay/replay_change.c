@@ -35,7 +35,8 @@ struct job {
     struct strbuf lines;
     cJSON *releases;
     /* of all */
-    uint64_t canaries, release_count, flipped, unknown, undecided;
+    uint64_t canaries, undecided;
+    struct replay_outcome all; /* only its counts of releases */
 };
 
 /* ---- the changed Canary ---- */
@@ -93,11 +94,6 @@ static cJSON *end_json(const struct replay_end *e)
                         build_str(kube_time_format(at, e->at_ms)), NULL);
 }
 
-static bool is_flipped(const struct replay_release *r)
-{
-    return r->would != ENDING_UNKNOWN && r->would != r->was;
-}
-
 static void on_release(void *ctx, const struct replay_release *r)
 {
     struct job *j = ctx;
@@ -109,9 +105,19 @@ static void on_release(void *ctx, const struct replay_release *r)
                      build_object("began", build_str(began), "recorded",
                                   build_str(ending_name(r->was)), "changed",
                                   build_str(ending_name(r->would)), "flipped",
-                                  build_bool(is_flipped(r)), "recordedEnd", end_json(&r->recorded),
+                                  build_bool(r->is_flipped), "recordedEnd", end_json(&r->recorded),
                                   "changedEnd", end_json(&r->changed), "undecided",
-                                  build_str(r->undecided), "group", build_str(r->group), NULL));
+                                  build_str(r->undecided), "notComparable",
+                                  build_str(r->not_comparable), "group", build_str(r->group),
+                                  NULL));
+        return;
+    }
+    if (r->not_comparable) {
+        strbuf_addf(&j->lines, "  %s  %s at %.8s, not comparable: ", began,
+                    ending_text(r->was, r->recorded.is_late),
+                    kube_time_format(was, r->recorded.at_ms) + 11);
+        quote_line(&j->lines, r->not_comparable);
+        strbuf_addc(&j->lines, '\n');
         return;
     }
     if (r->group)
@@ -143,7 +149,8 @@ static void outcome_json(struct job *j, const struct replay_outcome *o)
                      build_int((int64_t)o->carried), "oldest_ms", build_int(o->oldest_ms),
                      "taken_for_done", build_int((int64_t)o->taken_for_done), NULL),
         "undecided", o->undecided ? build_str(o->undecided) : cJSON_CreateNull(), "flipped",
-        build_int((int64_t)o->flipped), "releases", j->releases, NULL);
+        build_int((int64_t)o->flipped), "notComparable", build_int((int64_t)o->not_comparable),
+        "releases", j->releases, NULL);
     char *text = json_print(object);
 
     j->releases = build_list(NULL);
@@ -152,12 +159,15 @@ static void outcome_json(struct job *j, const struct replay_outcome *o)
     json_free(object);
 }
 
-static void print_verdict(const char *who, uint64_t flipped, uint64_t releases, uint64_t unknown)
+static void print_verdict(const char *who, const struct replay_outcome *o)
 {
     printf("%s%llu of %llu release%s would have ended differently", who,
-           (unsigned long long)flipped, (unsigned long long)releases, releases == 1 ? "" : "s");
-    if (unknown > 0)
-        printf("; %llu unknown", (unsigned long long)unknown);
+           (unsigned long long)o->flipped, (unsigned long long)o->releases,
+           o->releases == 1 ? "" : "s");
+    if (o->unknown > 0)
+        printf("; %llu unknown", (unsigned long long)o->unknown);
+    if (o->not_comparable > 0)
+        printf("; %llu not comparable", (unsigned long long)o->not_comparable);
     puts("");
 }
 
@@ -167,16 +177,17 @@ static void on_outcome(void *ctx, const struct replay_outcome *o)
     char who[600];
 
     j->canaries++;
-    j->release_count += o->releases;
-    j->flipped += o->flipped;
-    j->unknown += o->unknown;
+    j->all.releases += o->releases;
+    j->all.flipped += o->flipped;
+    j->all.unknown += o->unknown;
+    j->all.not_comparable += o->not_comparable;
     j->undecided += o->undecided != NULL;
     if (j->json) {
         outcome_json(j, o);
         return;
     }
     snprintf(who, sizeof(who), "%s/%s: ", o->ns, o->name);
-    print_verdict(who, o->flipped, o->releases, o->unknown);
+    print_verdict(who, o);
     fputs(strbuf_str(&j->lines), stdout);
     strbuf_clear(&j->lines);
     if (j->group)
@@ -273,7 +284,7 @@ static int verdict(const struct job *j)
     const char *fail_on = args_get(j->args, "fail-on", "unknown");
     bool flips = strcmp(fail_on, "unknown") != 0, unknowns = strcmp(fail_on, "flip") != 0;
 
-    return (flips && j->flipped > 0) || (unknowns && j->undecided > 0) ? EXIT_NO : EXIT_YES;
+    return (flips && j->all.flipped > 0) || (unknowns && j->undecided > 0) ? EXIT_NO : EXIT_YES;
 }
 
 static int play(struct job *j, const struct flight_args *flight)
@@ -301,7 +312,7 @@ static int play(struct job *j, const struct flight_args *flight)
         return EXIT_INPUT;
     }
     if (!j->json && j->canaries > 1)
-        print_verdict("all: ", j->flipped, j->release_count, j->unknown);
+        print_verdict("all: ", &j->all);
     if (!j->json && !j->quiet)
         puts("Metric values are as recorded, at the original weights.");
     return verdict(j);

@@ -9,7 +9,7 @@ interface End {
   late?: boolean;
 }
 interface Decided {
-  releases: { id: string; was: string; would: string; undecided: string | null; group?: string; recorded: End; changed: End }[];
+  releases: { id: string; was: string; would: string; undecided: string | null; notComparable?: string; group?: string; recorded: End; changed: End }[];
 }
 
 /** How the time of the changed ending differs from the recorded one. */
@@ -65,13 +65,17 @@ export function Decide({ rollout, yaml, canary }: { rollout: string; yaml: strin
                   <small>at {clock(r.recorded.at)}</small>
                 </td>
                 <td data-label="would have been">
-                  <Ending words={r.changed.late ? LATE_PROMOTION : r.would} />
-                  <small>
-                    at {clock(r.changed.at)}
-                    {!r.undecided && shiftOf(r.recorded, r.changed)}
-                  </small>
+                  <Ending words={r.changed.late && !r.notComparable ? LATE_PROMOTION : r.would} />
+                  {r.notComparable ? (
+                    <small>{r.notComparable}</small>
+                  ) : (
+                    <small>
+                      at {clock(r.changed.at)}
+                      {!r.undecided && shiftOf(r.recorded, r.changed)}
+                    </small>
+                  )}
                   {r.undecided && <small>this spec needs results of {r.undecided} that were not recorded</small>}
-                  {r.group && <small>by its own checks; the rest of group {r.group} was not replayed</small>}
+                  {r.group && !r.notComparable && <small>by its own checks; the rest of group {r.group} was not replayed</small>}
                 </td>
               </tr>
             ))}
