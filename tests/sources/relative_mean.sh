@@ -22,6 +22,22 @@ series() { # WORKLOAD RPS MEAN_MS [STATUS of half of the requests]
         }
     }'
 }
+past() { # three hours at 40ms, and then one at 200ms
+    awk -v labels='reporter="destination",destination_workload_namespace="shop",destination_workload="past-primary"' -v now="$now" 'BEGIN {
+        for (t = now - 4 * 3600; t < now; t += 30) {
+            n += 600
+            is_slow = t > now - 3600
+            sum += 600 * (is_slow ? 200 : 40)
+            quick += is_slow ? 0 : 600
+            printf "istio_requests_total{%s,response_code=\"200\"} %d %d\n", labels, n, t
+            printf "istio_request_duration_milliseconds_count{%s} %d %d\n", labels, n, t
+            printf "istio_request_duration_milliseconds_sum{%s} %d %d\n", labels, sum, t
+            printf "istio_request_duration_milliseconds_bucket{%s,le=\"100\"} %d %d\n", labels, quick, t
+            printf "istio_request_duration_milliseconds_bucket{%s,le=\"500\"} %d %d\n", labels, n, t
+            printf "istio_request_duration_milliseconds_bucket{%s,le=\"+Inf\"} %d %d\n", labels, n, t
+        }
+    }'
+}
 {
     series slow 20 90 && series slow-primary 20 40
     series alike 20 1500 && series alike-primary 20 900
@@ -29,6 +45,7 @@ series() { # WORKLOAD RPS MEAN_MS [STATUS of half of the requests]
     series few 0.5 90 && series few-primary 0.5 40
     series fix-5xx 20 90 && series fix-5xx-primary 20 4 500
     series fix-4xx 20 90 && series fix-4xx-primary 20 4 404
+    past
     echo '# EOF'
 } >"$work/past"
 serve_past "$work/past"
@@ -108,5 +125,14 @@ test_the_fix_of_quick_errors_passes() {
     grep -q 'Not counting request-mean-duration 90.00 against fix-5xx.shop' "$work/operator.log"
     "$coalmine" scenario "$work/flight.db" shop/fix-5xx >fix.yaml
     exits 0 "$coalmine" test fix.yaml
+}
+test_audit_loses_no_release_to_a_slow_hour_and_stops_a_version_that_is_as_slow() {
+    objects past >canary.yaml
+    exits 0 "$coalmine" audit canary.yaml --prometheus "http://$address" --runs 200 -o json
+    equals "$(jq '.canaries[0].falseRollbacks.p' "$out")" 0
+    "$coalmine" audit canary.yaml --prometheus "http://$address" --runs 100 \
+        --incident "$(date -u -d "@$((now - 3480))" +%FT%TZ)..50m" >"$out" 2>"$err" || true # no version began it
+    grep -qE 'latency \(mean\) +4[0-9] ms +200 ms +[89][0-9] ms' "$out" || fail "$(cat "$out" "$err")"
+    says 'shop/past would have rolled it back'
 }
 run_cases
