@@ -4,6 +4,7 @@
 #include "engine/duration.h"
 #include "engine/least.h"
 #include "engine/request_waits.h"
+#include "engine/store_wait.h"
 #include "tools/init/policy/forecast.h"
 
 /* Add a document to `files`, which has room for it. It goes into `ns`, unless that is NULL. */
@@ -62,7 +63,15 @@ struct healthy_release release_time_simulate(const struct app *app)
     return r;
 }
 
-/* Ask the engine how long the Canary that `init` writes can wait for values and requests. */
+/* Return the longest waits for requests, and for a late store at the first and the last step. */
+static ms_t longest_waits_of(const struct spec *spec)
+{
+    const ms_t store_ms = store_may_delay(spec) ? store_wait_ms(spec, STORE_DELAY_MAX_MS) : 0;
+
+    return request_waits_longest(spec, spec->analysis.threshold).ms + 2 * store_ms;
+}
+
+/* The same for the Canary that `init` writes. */
 static ms_t longest_waits_ms(const struct app *app)
 {
     const struct canary_options options = {.deviations = PROFILE_DEFAULT};
@@ -75,7 +84,7 @@ static ms_t longest_waits_ms(const struct app *app)
 
     diags_init(&unsaid, arena);
     if (doc && canary_read(arena, &unsaid, doc, &options, &canary) == 0)
-        ms = request_waits_longest(&canary.spec, canary.spec.analysis.threshold).ms;
+        ms = longest_waits_of(&canary.spec);
     diags_release(&unsaid);
     arena_free(arena);
     return ms;
@@ -84,6 +93,14 @@ static ms_t longest_waits_ms(const struct app *app)
 ms_t release_time_longest_ms(const struct app *app, struct healthy_release r)
 {
     return most(forecast_limits_ms(app, &app->analysis), r.took_ms) + longest_waits_ms(app);
+}
+
+ms_t release_time_longest_with_metric_ms(const struct app *app, struct healthy_release r)
+{
+    struct app with_metric = *app;
+
+    with_metric.judging.metrics = METRICS_BUILT_IN;
+    return release_time_longest_ms(&with_metric, r);
 }
 
 void release_time_say_longest(struct strbuf *out, const struct app *app, struct healthy_release r)

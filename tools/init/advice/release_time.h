@@ -12,7 +12,9 @@
 struct healthy_release release_time_simulate(const struct app *app);
 /* Return the longest time that a release can take. `r` is from release_time_simulate(). */
 ms_t release_time_longest_ms(const struct app *app, struct healthy_release r);
-/* Append that time, and the number of pods if it depends on that: "46m with 4 pods". */
+/* The same for a Canary without metrics, once the user has added the built-in ones. */
+ms_t release_time_longest_with_metric_ms(const struct app *app, struct healthy_release r);
+/* Append the longest time, and the number of pods if it depends on that: "46m with 4 pods". */
 void release_time_say_longest(struct strbuf *out, const struct app *app, struct healthy_release r);
 
 #endif

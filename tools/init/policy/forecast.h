@@ -44,9 +44,9 @@ int forecast_warm_ups(const struct app *app, const struct analysis *a);
 /* The time that one warm-up can delay a step. */
 ms_t forecast_warm_up_ms(const struct app *app);
 /*
- * Return the longest time that a release can take beside the waits of engine/request_waits.h. Each
- * warm-up is used up, each check and both waits for pods end just before the progress deadline, and
- * two checks fail.
+ * Return the longest time that a release can take beside the waits for requests and a late store.
+ * Each warm-up is used up, each check and both waits for pods end just before the progress
+ * deadline, and two checks fail.
  */
 ms_t forecast_limits_ms(const struct app *app, const struct analysis *a);
 

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# The worst case that `init` prints covers every release that `prove` finds, and the manual's timeouts cover it.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+seconds() { echo $(($(sed -E 's/h/*3600+/; s/m/*60+/; s/s/+/; s/$/0/' <<<"$1"))); } # 2h40m
+worst_case() { seconds "$(sed -n 's/.*worst case \([0-9hms]*\).*/\1/p' "$err")"; }
+covers() { # SECONDS CANARY
+    local proved
+    exits 0 "$coalmine" prove "$2" --mishaps 0 -o wide
+    proved=$(seconds "$(sed -n 's/.*every release ends within \([0-9hms]*\).*/\1/p' "$out")")
+    ((proved > 3600)) || fail "prove leaves the waits for requests out: $(cat "$out")"
+    (($1 >= proved)) || fail "init says $1 seconds, and prove $proved"
+}
+
+test_it_covers_the_waits_for_requests() {
+    for app in istio gateway; do
+        exits 0 "$coalmine" init "$root/tests/golden/init/$app.yaml" --name web
+        cp "$out" canary.yaml
+        covers "$(worst_case)" canary.yaml
+    done
+}
+
+test_without_a_metric_the_timeout_allows_for_one() {
+    local advised timeout
+    exits 0 "$coalmine" init "$root/docs/guides/shop/app.yaml" --in-place
+    advised=$(seconds "$(sed -n 's/.*or to \([0-9hms]*\) once you add a metric.*/\1/p' "$err")")
+    sed 's/metrics: \[\].*/metrics: [{name: request-success-rate, thresholdRange: {min: 99}}, {name: request-duration, thresholdRange: {max: 500}}]/
+        s/^  annotations:/&\n    coalmine.dev\/series: http_request_duration_seconds_count/' "$out" >canary.yaml
+    covers "$advised" canary.yaml
+    timeout=$(sed -n 's/.*--rollback-on-failure --timeout \([0-9hms]*\)$/\1/p' "$root/docs/guides/in-place-helm.md")
+    (($(seconds "$timeout") >= advised)) || fail "the guide's $timeout is less than $advised seconds"
+}
+
+run_cases
