@@ -111,7 +111,7 @@ expect 3 'no Canary (flagger.app/v1beta1) was found in namespace dev' audit shop
 
 # Flagger ignores annotations, so its users get no such advice; this judge cannot gather, so only a window helps
 sed '0,/^metadata:/s||&\n  annotations: {coalmine.dev/judge.request-success-rate: consecutive k=1 min-samples=5}|' "$istio" >night.yaml
-night=(night.yaml --rps 0.5 --since 3d --runs 400 --catch 100% -o json)
+night=(night.yaml --rps 0.02 --since 3d --runs 400 --catch 100% -o json)
 advises_window() { "$coalmine" audit "${night[@]}" "$@" | jq -e '.canaries[0] | [.advice, .bolderAdvice] | any(.set.window)' >/dev/null; }
 advises_window || fail 'no release window is advised'
 advises_window --profile flagger-1.44 && fail 'a release window is advised to users of Flagger'

@@ -32,7 +32,8 @@ test_in_copy_mode_a_short_pause_tells_releases_apart() {
     answers 20:30:51 3 '.whyNotCode == "littleData"'
     answers 20:37:45 1 '.promotion.p > 0.95'
     answers 20:46:45 0 '.incident.during | .errors == 0 and (.latencyMs - 250 | fabs) < 10'
-    answers 20:54:46 0 '.incident.during | .errors > 0.06 and .latencyMs < 100'
+    # Its errors come in bursts, and a last check between two of them passes.
+    answers 20:54:46 1 '.rollback.p > 0.9 and (.incident.during | .errors > 0.06 and .latencyMs < 100)'
 }
 
 test_a_month_of_0_20_0_opens_whole() {

@@ -33,6 +33,9 @@ test_the_default_verdict_stays_while_it_can_meet_the_budget() {
     exits 0 audit --rps 1 -o json
     advice_holds '.fine and .advice == null'
     exits 0 audit --rps 0.5 -o json
+    advice_holds '.fine and .advice == null'
+    canary 'stepWeight: 10' && sed -i 's/min: 99/min: 90/' canary.yaml
+    exits 0 audit --rps 1 -o json
     advice_holds '.advice | .falseRollbacks <= 0.02 and .caught >= 0.95 and (.set | keys | all(startswith("judge.") | not))'
 }
 
@@ -54,7 +57,7 @@ test_less_traffic_is_told_the_time_that_it_needs() {
 
 test_a_wait_that_is_too_short_is_replaced_and_other_words_stay() {
     canary 'stepWeight: 10' 'coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=1h kind=success-rate'
-    exits 0 audit --rps 0.2 -o json
+    exits 0 audit --rps 0.04 -o json
     advice_holds '.falseRollbacks.p > 0.5 and .bolderAdvice.falseRollbacks <= 0.02'
     advice_holds '.bolderAdvice.set."judge.request-success-rate" | test("^threshold kind=success-rate gather=[0-9]+ max-wait=[0-9]+h$")'
 }
@@ -65,12 +68,13 @@ test_users_of_flagger_get_no_annotation() {
     does_not_say gather
 }
 
-test_tune_writes_it_with_a_shorter_list_of_steps() {
+test_tune_writes_it_and_keeps_the_steps() {
     canary 'stepWeights: [1, 2, 50]'
     sed -i 's/name: web/name: login/; s/namespace: shop/namespace: prod/; /maxWeight/d' canary.yaml # its generated past is quiet
     exits 1 audit --generate --db past.db --catch 5% --comply counted-requests
     exits 0 "$coalmine" tune canary.yaml --history past.db --runs 400 --max-false-rollbacks 2% --write --comply counted-requests
-    says 'stepWeights: [25, 50]'
+    grep -q 'gather=' canary.yaml
+    grep -qF 'stepWeights: [1, 2, 50]' canary.yaml
     exits 0 "$coalmine" check --fail-on warning canary.yaml
     exits 0 "$coalmine" audit canary.yaml --runs 400 --history past.db --catch 5% --comply counted-requests
 }

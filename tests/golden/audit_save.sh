@@ -171,7 +171,7 @@ test_a_narrowed_query_fails_with_the_incident_as_it_does_without() {
 test_too_few_requests_are_no_stated_cause() {
     canary 's|^  namespace: prod|&\n  annotations: {coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=10m}|; s/min: 99/min: 80/'
     mkdir tests
-    echo '{canary: ../deploy, model: {requests: 1, versions: {v2: {errors: 5%}}}, expect: {phase: Failed}}' >tests/few.yaml
+    echo '{canary: ../deploy, model: {requests: 0.1, versions: {v2: {errors: 5%}}}, expect: {phase: Failed}}' >tests/few.yaml
     tests 1
     says 'warning: no value broke a bound, but request-success-rate had too few requests'
     sed -i 's/phase: Failed/&, events: [\/^Wait for more requests\/]/' tests/few.yaml

@@ -22,7 +22,7 @@ test_built_in_metrics_need_no_longer_window_and_no_higher_threshold() {
 test_the_findings_stay_wherever_the_default_verdict_is_off() {
     hurried
     equals "$(reported --profile flagger-1.44)" 'CM204 CM208 CM209'
-    hurried notes='judge.request-success-rate: consecutive k=2'
+    hurried notes='judge.request-success-rate: anytime bounds=ignore'
     equals "$(reported)" 'CM204 CM208 CM209'
     hurried
     sed -i "s|name: request-success-rate,|name: own, query: '$own_errors',|; s/min: 99/max: 1/" web.yaml

@@ -167,7 +167,7 @@ test_audit_names_the_pods_of_a_deployment_without_a_canary() {
 test_sweep_and_tune_add_the_pods_to_their_own_figure() {
     local schedule
     write_folder app router "$slow_pods" 30
-    canary router '' 'coalmine.dev/judge.request-success-rate: threshold gather=1000 max-wait=30m' >app/canary.yaml
+    canary router '' 'coalmine.dev/judge.request-success-rate: threshold gather=2000 max-wait=30m' >app/canary.yaml
     exits 0 "$coalmine" sweep app --runs 50 --rps 20 -o json
     schedule=$(jq '.cells[0].durationSeconds.median' "$out")
     ((schedule > 10 * 60)) || fail "no wait for requests in ${schedule}s"

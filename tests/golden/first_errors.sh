@@ -88,7 +88,7 @@ test_a_busy_row_keeps_its_exact_figures() {
 }
 test_a_window_too_long_for_scrapes_stays_exact() {
     service interval=1h
-    sed -i 's/interval: 1m, thresholdRange: {min: 99}/interval: 168h, thresholdRange: {min: 100}/' web.yaml
+    sed -i 's/interval: 1m, thresholdRange: {min: 99}/interval: 1000h, thresholdRange: {min: 100}/' web.yaml
     sweep --rps 0.01 --errors 1% -o json --scrape-interval 0
     jq .cells "$out" >exact
     sweep --rps 0.01 --errors 1% -o json
@@ -103,12 +103,13 @@ test_sweep_says_it_above_the_table_in_json_and_in_the_report() {
     tells_before "$loss With 10 such series in each pod, the Canary catches" 'of releases with 3% errors at 6 req/s, not'
     tells_before "$remedy" 'rolled back (95% CI)'
     sqlite3 s.db 'SELECT caveat FROM sweeps' | grep -F "$remedy"
-    sweep --rps 6,500 --errors 0.1%,3% -o json
+    # A separate Monte Carlo, in which no promotion waits for a scrape, stops 18% with ten routes.
+    mapfile -t plain < <(without_waits)
+    sweep --rps 6,500 --errors 0.1%,3% -o json "${plain[@]}"
     holds '[.cells[] | has("firstErrors")] == [false, true, false, false]'
-    # A separate Monte Carlo stops 18% with ten routes.
     holds '.cells[1] | .firstErrors.caught == .rollback.p and (.firstErrors.caughtWithThoseSeries | . > 0.13 and . < 0.23)'
     mv "$out" whole
-    for i in 0 1 2; do "$coalmine" sweep web.yaml --runs 2000 "$rates" --rps 6,500 --errors 0.1%,3% -o json --shard $i/3 >$i.json; done
+    for i in 0 1 2; do "$coalmine" sweep web.yaml --runs 2000 "$rates" --rps 6,500 --errors 0.1%,3% -o json "${plain[@]}" --shard $i/3 >$i.json; done
     "$coalmine" sweep --merge ./?.json | cmp whole -
 }
 test_the_series_are_those_of_each_pod_if_the_files_tell_the_pods() {
@@ -138,9 +139,9 @@ test_the_remedy_fits_the_metric_and_the_profile() {
     service query="$own_errors"
     sweep --rps 3 --errors 5%
     tells "$remedy"
-    service notes='judge.request-success-rate: consecutive k=2'
+    service interval=1m notes='judge.request-success-rate: anytime bounds=ignore'
     rates=--profile=default sweep --rps 3 --errors 5%
-    tells 'misses none with the default statistical test'
+    tells 'misses none without mann-whitney and bounds=ignore'
     service notes='series: http_request_duration_seconds histogram=native'
     rates=--profile=default sweep --rps 3 --errors 5%
     tells 'A classic counter in place of the native histogram misses none.'
@@ -148,6 +149,13 @@ test_the_remedy_fits_the_metric_and_the_profile() {
     sweep --rps 3 --errors 5% --profile flagger-1.44
     tells 'A query that subtracts counters misses none.'
     does_not_say coalmine.dev/series
+}
+test_a_template_with_a_count_stops_more_and_still_loses_first_errors() {
+    service pods=4 interval=1m threshold=5 query="$own_errors"
+    sweep --rps 0.5 --errors 5% -o json
+    holds '.cells[0].rollback.p < 0.1'
+    rates=--profile=default sweep --rps 0.5 --errors 5% -o json
+    holds '.cells[0] | .rollback.p > 0.5 and .rollback.p < 0.85 and .firstErrors.caughtWithoutLoss > 0.95'
 }
 test_it_is_left_out_where_no_figure_moves() {
     is_silent() {
@@ -228,13 +236,13 @@ test_a_scrape_interval_of_0_lets_a_quiet_template_pass_test() {
     service pods=4 query="$own_errors"
     echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: web, namespace: shop},
   spec: {requests: 0.3, errors: 0.1%, series: [{name: http_requests_total, labels: {namespace: [], pod: [], status: []}}]}}' >series.yaml
-    exits 1 "$coalmine" test web.yaml series.yaml
+    exits 1 "$coalmine" test web.yaml series.yaml "$rates"
     says 'of 1000 healthy releases'
-    exits 0 "$coalmine" test web.yaml series.yaml --scrape-interval 0
+    exits 0 "$coalmine" test web.yaml series.yaml "$rates" --scrape-interval 0
 }
 test_the_dashboard_loses_them_too() {
     local url key
-    service pods=30 interval=1m query="$own_errors"
+    service pods=30 interval=1m query="${own_errors//'{{ interval }}'/1m}" # a fixed window has no count
     "$coalmine" ui --play --port 0 >url &
     server=$!
     trap 'kill "$server"' EXIT

@@ -96,7 +96,7 @@ lacks_odds() { # REASON
 test_each_limit_is_named() {
     unlucky 10 >a.yaml
     lacks_odds 'too many metrics (more than 9)'
-    unlucky 7 'judge.request-success-rate: threshold min-samples=20' >a.yaml
+    unlucky 8 'judge.request-success-rate: mann-whitney' >a.yaml
     lacks_odds 'too many combinations'
     unlucky 9 'watch: 24h' >a.yaml
     lacks_odds 'too many combinations'

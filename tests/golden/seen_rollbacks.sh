@@ -4,8 +4,8 @@
 # Each row is 50 to 75 releases, with a scrape every 15s unless it says otherwise. Its interval is
 # the 95% interval of the percentage that was rolled back. These are measurements: never edit one to
 # fit the model, and fit no constant of the model to them. The operator's built-in metrics used
-# rate() then, as they do with `--comply counted-requests`. Rows whose rules the operator no longer
-# has are removed, and not adjusted.
+# rate() then, and no check waited for a value or a scrape. A row whose rules no profile has any more
+# is removed.
 #
 # For the cases marked (*), the record lacks the threshold, the interval or the pods. They are the
 # values that reproduce the forecasts which were noted before the releases ran.
@@ -14,9 +14,11 @@
 # shellcheck source=tests/support/quiet_service.sh
 . "$root/tests/support/quiet_service.sh"
 
+mapfile -t as_then < <(without_waits)
+
 # Set `forecast`, and check whether its rounded percentage lies in the interval.
 is_within() { # LOW HIGH RPS ERRORS [OPTION...]
-    exits 0 "$coalmine" sweep web.yaml --runs 10000 --rps "$3" --errors "$4" --comply counted-requests -o json "${@:5}"
+    exits 0 "$coalmine" sweep web.yaml --runs 10000 --rps "$3" --errors "$4" "${as_then[@]}" -o json "${@:5}"
     forecast=$(jq '.cells[0].rollback.p * 100 | round' "$out")
     [ "$forecast" -ge "$1" ] && [ "$forecast" -le "$2" ]
 }

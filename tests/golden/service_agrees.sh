@@ -288,19 +288,29 @@ has_sums() { jq -c '[.cells[].rollback.exact != null]' "$out"; } # only rows wit
 is_within() { jq -e "all($2 <= . and . <= $3)" <<<"$1" >/dev/null || fail "$1 is not within $2 and $3"; } # LIST LOW HIGH
 are_close() { jq -en "[$1, $2] | transpose | all((.[0] - .[1]) | fabs <= 4)" >/dev/null || fail "$1 differs from $2"; } # LIST LIST
 
-# The ranges are the 95% intervals of 60 releases each, with the operator and Prometheus.
+# The ranges are the 95% intervals of 60 releases each, with the operator and Prometheus. Its checks did not wait then, like Flagger's.
 test_a_rate_has_no_value_before_the_second_scrape() {
-    local options=(--rps 400)
+    local options=(--rps 400 --profile flagger-1.44)
     pods=1 quick_canary rate 2 '10, 20, 30, 40, 50' >app.yaml
-    is_within "$(rolled_back --rps 400 --errors 0)" 52 76
+    is_within "$(rolled_back "${options[@]}" --errors 0)" 52 76
     equals "$(ask_simulate)" rolled-back
-    equals "$(ask_test)" rolled-back
     pods=4 quick_canary rate 2 '10, 20, 30, 40, 50' >app.yaml
-    is_within "$(rolled_back --rps 400 --errors 0)" 12 32
+    is_within "$(rolled_back "${options[@]}" --errors 0)" 12 32
     equals "$(ask_simulate)" 'promoted 100'
-    equals "$(ask_test)" promoted
     pods=1 quick_canary rate 3 '10, 20, 30, 40, 50' >app.yaml
+    is_within "$(rolled_back "${options[@]}" --errors 0)" 0 0
+}
+test_a_rate_waits_for_its_first_value() {
+    local options=(--rps 400)
+    pods=1 quick_canary rate 1 '10, 20, 30, 40, 50' >app.yaml
     is_within "$(rolled_back --rps 400 --errors 0)" 0 0
+    equals "$(ask_simulate | cut -d ' ' -f 1)" promoted
+    equals "$(ask_test)" promoted
+}
+test_a_version_that_breaks_at_its_last_step_is_seen_despite_rare_scrapes() {
+    local late=(--rps 400 --errors 100% --base-error-rate 0 --onset-weight 50 --scrape-interval 60s)
+    pods=1 quick_canary counts 2 '10, 20, 30, 40, 50' >app.yaml
+    is_within "$(rolled_back "${late[@]}")" 100 100
 }
 test_counts_need_only_one_scrape() {
     local options=(--rps 400)

@@ -44,7 +44,7 @@ test_its_json_has_the_keys_of_any_advice() {
     exits 0 "$coalmine" tune deploy --rps 100 --runs 400 -o json
     jq -e '.found and .changesNothing and .patch == {} and .settings[0].rates == .present and .settings[0].set["analysis.threshold"] == 5' "$out"
     cp "$out" kept.json
-    exits 0 "$coalmine" tune deploy --rps 100 --runs 400 --max-duration 2m --give-up late-errors -o json
+    exits 0 "$coalmine" tune deploy --rps 100 --runs 400 --max-duration 3m --give-up late-errors -o json
     jq -e '.changesNothing | not' "$out"
     equals "$(jq -c "$keys" kept.json)" "$(jq -c "$keys" "$out")"
 }

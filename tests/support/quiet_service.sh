@@ -57,3 +57,12 @@ metadata: {name: own, namespace: shop}
 spec: {provider: {type: prometheus, address: "http://prometheus:9090"}, query: '$query'}
 END
 }
+
+# Print the options for plain bounds on rate(), with no wait for a value, for requests or for a scrape.
+# Only a profile turns the last wait off, so this starts from Flagger's, and adds the other decisions.
+without_waits() {
+    echo --profile=flagger-1.44
+    # shellcheck disable=SC2154 # set by cases.sh
+    "$coalmine" simulate "$root/docs/whatif/istio.yaml" -o json |
+        jq -r '.[0].deviations[] | select(. != "counted-requests") | "--deviate=" + .'
+}
