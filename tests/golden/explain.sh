@@ -46,6 +46,11 @@ expect 0 'it would write different objects: no-scheme (' - < <(with traefik 'por
 ! "$coalmine" explain - < <(with traefik) | grep objects || failed=1
 ! "$coalmine" explain --profile default - < <(with traefik 'portName: grpc') | grep objects || failed=1
 expect 0 'its objects were not compared: ' - < <(with 'nginx\n  ingressRef: {apiVersion: networking.k8s.io\/v1, kind: Ingress, name: gone}')
+judged() { sed "0,/^metadata:/s//&\n  annotations: {coalmine.dev\/judge.request-success-rate: $1}/" linear.yaml; }
+expect 0 'The last check waits for 300 requests, for up to 25m more.
+A version with fewer than 100 requests is rolled back' - < <(judged 'threshold gather=100 max-wait=30m')
+expect 0 'The last check waits for 100 requests, for up to 10m more.
+A version with fewer than 50 requests is rolled back' - < <(judged 'threshold min-samples=50')
 expect 0 'never promoted' --profile flagger-1.44 falling-steps.yaml
 expect 0 'minimum duration' --profile flagger-1.44 --deviate increasing-steps falling-steps.yaml
 exit $failed
