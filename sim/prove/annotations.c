@@ -280,6 +280,8 @@ void claim_git_revert(struct claiming *c)
         (!has_rollback_hook(&c->spec->analysis) || never(c, called_back, unnoticed)) &&
         never(c, needless, "a revert in Git can be asked for without a rollback") &&
         never(c, unfair, "a revert in Git can be asked for although no check has failed"))
-        claim_say(c, "a revert in Git is asked for with each rollback after a failed check, and at "
-                     "no other time");
+        claim_say(c,
+                  "a revert in Git is asked for with each rollback after a failed check%s, and at "
+                  "no other time",
+                  c->spec->group ? ", unless another member of the group has caused it" : "");
 }

@@ -17,7 +17,9 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "engine/counted.h"
 #include "engine/hash.h"
+#include "engine/least.h"
 #include "tests/proofs/sound.h"
 
 #define LIVES_PER_FLAGGER 4
@@ -25,7 +27,7 @@
 static struct swarm *cluster;
 static struct prove_options options;
 static bool overclaims;
-static cJSON *attacked_canaries, *lives_by_provider;
+static cJSON *attacked_canaries, *lives_by_provider, *closest_by_spelling;
 static unsigned long lives_each, canaries, refused, lives, compared, wrong;
 static struct {
     unsigned long tested, broken, noticed;
@@ -91,6 +93,31 @@ static void count_noticed(const struct trial *trial)
         counts[claim].noticed += *trial->broken[claim] != '\0';
 }
 
+static const char *spelling_of(const struct spec *s)
+{
+    for (uint32_t i = 0; i < s->analysis.metric_count; i++) {
+        const struct metric_spec *m = &s->analysis.metrics[i];
+
+        if (judge_counts(&m->judge) && m->judge.min_samples > 0)
+            return m->judge.max_wait_ms > 0 ? "gather" : "min-samples";
+        if (m->template_name)
+            return judge_counts(&m->judge) ? "counted-template" : "plain-template";
+    }
+    return "built-in";
+}
+
+/* Note how close a life has come to the time of `ends`, if most of that time is for waits. */
+static void note_closest(const struct spec *s, const struct trial *trial)
+{
+    const struct claim *ends = proof_claim(trial->proof, "ends");
+    const char *name = spelling_of(s);
+
+    if (trial->lasted_ms > 0 && 2 * ends->clocked_ms > ends->value)
+        build_set(closest_by_spelling, name,
+                  build_int(most(100 * trial->lasted_ms / ends->value,
+                                 json_int(closest_by_spelling, name, 0))));
+}
+
 static void live(const char *name, const struct target *t, const struct proof *proof,
                  struct rng *rng)
 {
@@ -110,6 +137,7 @@ static void live(const char *name, const struct target *t, const struct proof *p
         exit(3);
     }
     tell(name, &trials[0], &result, strbuf_str(&text));
+    note_closest(spec, &trials[0]);
     count_noticed(&trials[1]);
     if (++lives % LIVES_PER_FLAGGER == 0 && overclaims) {
         struct trial of_flagger = {.proof = proof};
@@ -219,6 +247,9 @@ static void print_summary(void)
     for (const cJSON *p = build_members(lives_by_provider); p; p = p->next)
         printf("%-17s tested in %lld lives\n", p->string,
                (long long)json_int(lives_by_provider, p->string, 0));
+    for (const cJSON *p = build_members(closest_by_spelling); p; p = p->next)
+        printf("%-17s took up to %lld%% of the time of ends\n", p->string,
+               (long long)json_int(closest_by_spelling, p->string, 0));
     printf("%lu Canaries (%lu more that check refuses), %lu lives, %lu failed\n", canaries, refused,
            lives, wrong);
 }
@@ -238,6 +269,7 @@ int main(int argc, char **argv)
     options.late.has_no_store = true; /* the store of a life is never behind */
     attacked_canaries = build_object(NULL);
     lives_by_provider = build_object(NULL);
+    closest_by_spelling = build_object(NULL);
     lives_each = strtoul(argv[1], NULL, 10);
     for (unsigned long seed = strtoul(argv[2], NULL, 10); seed <= strtoul(argv[3], NULL, 10);
          seed++)
@@ -247,6 +279,7 @@ int main(int argc, char **argv)
     proofs_forget();
     json_free(attacked_canaries);
     json_free(lives_by_provider);
+    json_free(closest_by_spelling);
     swarm_free(cluster);
     return wrong > 0;
 }

@@ -16,6 +16,8 @@
 
 #define TARGET_NAME "shop"
 #define PARTNER_NAME "partner"
+/* A metric of this name gets a template with a count. A life answers it as the success rate. */
+#define COUNTED_TEMPLATE "success-share"
 #define MESH_PODS 2  /* of the Deployment */
 #define SPLIT_PODS 5 /* the same with weight by pods */
 
@@ -60,6 +62,7 @@ enum fault {
     FAULT_RECALLED, /* a rollback webhook says yes, from fault_ms on */
     FAULT_GATE,     /* one gate never opens */
     FAULT_QUIET,    /* healthy, but the last check waits for its requests, from fault_ms on */
+    FAULT_LINGERS,  /* as quiet, and checks fail just before their waits end */
     FAULT_COUNT
 };
 
@@ -129,6 +132,7 @@ struct trial {
     bool tested[ATTACK_COUNT];         /* the life came to a point where the claim had to hold */
     char broken[ATTACK_COUNT][160];    /* how; "" = it was not */
     uint32_t excused_by[ATTACK_COUNT]; /* exceptions that had happened when it did not hold */
+    ms_t lasted_ms;                    /* the longest release to which `ends` applied */
     bool has_compared;                 /* a judge that compares the sides has failed a check */
 };
 #define TRIALS_MAX 2

@@ -4,6 +4,7 @@
 
 #include "engine/calendar.h"
 #include "engine/enough_pods.h"
+#include "engine/least.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "tests/claims/judge.h"
@@ -125,7 +126,8 @@ static void watch_waiting_users(struct judge *j)
 static bool is_failed_check(const char *text)
 {
     return text_begins(text, "Halt ") && !strstr(text, "advancement waiting for") &&
-           !strstr(text, "advancement until") && !strstr(text, "advancement:");
+           !strstr(text, "advancement until") && !strstr(text, "advancement:") &&
+           !strstr(text, "advancement at a manual step");
 }
 
 /* From outside, a watch cannot be told from a last step of 100 %, or from a sticky route. */
@@ -275,6 +277,14 @@ static bool is_healthy(const struct judge *j)
            !j->plot->partner_is_bad && j->release.is_first && !j->push_is_unseen;
 }
 
+static void note_release_time(struct judge *j)
+{
+    const struct claim *ends = j->claims[ATTACK_ENDS];
+
+    if (ends && !(ends->exceptions & j->happened))
+        j->trial->lasted_ms = most(j->trial->lasted_ms, j->now_ms - j->timers[ATTACK_ENDS].since_ms);
+}
+
 static void phase_seen(struct judge *j, const char *phase)
 {
     bool succeeded = strcmp(phase, "Succeeded") == 0, under_way = phase_is_under_way(phase);
@@ -285,6 +295,7 @@ static void phase_seen(struct judge *j, const char *phase)
         if (j->timers[ATTACK_DONE].since_ms != NOT_YET)
             start_now(j, ATTACK_DONE);
     } else if (!under_way && j->under_way) {
+        note_release_time(j);
         judge_stop(j, ATTACK_ENDS);
         if (is_healthy(j) && !j->plot->partner_is_slower)
             judge_hold(j, ATTACK_OBSERVED, succeeded,

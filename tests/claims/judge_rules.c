@@ -256,7 +256,9 @@ static void release_ends(struct judge *j, bool failed)
     if (j->release.asked_git)
         judge_hold(j, ATTACK_GIT, failed, "a revert in Git without a rollback; share:", j->share);
     run_while(j, ATTACK_GIT,
-              failed && is_judged(j) && j->release.has_failed && !j->release.asked_git, 0);
+              failed && is_judged(j) && j->release.has_failed && !j->release.asked_git &&
+                  !(j->plot->partner_is_bad && j->release.failed < j->spec->analysis.threshold),
+              0);
 }
 
 static void phase_seen(struct judge *j, const char *phase)
@@ -309,7 +311,8 @@ static void watch_clocks(struct judge *j, const struct story_moment *m)
               next_tick(j));
     run_while(j, ATTACK_CLOCK,
               has_users && gets_no_verdict(j->plot) && j->now_ms >= j->plot->fault_ms &&
-                  j->release.is_first && !j->paused && j->claims[ATTACK_UNJUDGED],
+                  j->release.is_first && !j->paused && j->claims[ATTACK_UNJUDGED] &&
+                  !(j->claims[ATTACK_UNJUDGED]->exceptions & j->happened & EXCEPT(GATE)),
               delay_sum(judge_value(j, ATTACK_UNJUDGED), judge_value(j, ATTACK_UNREAD)));
     /* The operator logs before it saves, so one look proves nothing. */
     if (!stands_still || names_its_wait(m))

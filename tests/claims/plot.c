@@ -6,13 +6,16 @@
 #include "engine/counted.h"
 #include "engine/hook_time.h"
 #include "engine/judge.h"
+#include "engine/least.h"
 #include "engine/pace.h"
+#include "engine/request_waits.h"
 #include "sim/verdict.h"
 #include "tests/claims/attack.h"
 
 #define LIFE_MS_MAX ((ms_t)6 * 3600000)
 #define ENTRIES_MAX 16
 #define BLINKS 6
+constexpr int32_t RELAPSES_MAX = 4;
 #define SPARE_MS 100 /* before a webhook's timeout */
 
 struct writing {
@@ -98,40 +101,56 @@ static double worse_than(const struct spec *s, const struct metric_spec *m, doub
     return (good + (bad > good ? bounds.max : bounds.min) / unit) / 2;
 }
 
+/* The fewest requests with which every metric can pass at the end of its wait. */
+static uint64_t fewest_requests(const struct analysis_spec *an)
+{
+    uint64_t requests = 1;
+
+    for (uint32_t i = 0; i < an->metric_count; i++)
+        if (an->metrics[i].judge.min_samples > requests)
+            requests = an->metrics[i].judge.min_samples;
+    return requests;
+}
+
+#define PARTNER_METRIC "request-success-rate: {versions: {p3: 0, default: 100, v2: "
+
 /* What each metric says of each version. Observed metrics are always bad. */
 static void add_metrics(const struct writing *w, enum fault fault, struct strbuf *out)
 {
     const struct analysis_spec *an = &w->spec->analysis;
+    const unsigned long long requests = fault == FAULT_QUIET ? fewest_requests(an) : 1;
     bool has_rate = false;
 
     strbuf_adds(out, "metrics: {");
     for (const struct metric_spec *m = an->metrics; m && m < an->metrics + an->metric_count; m++) {
+        const char *name = strcmp(m->name, COUNTED_TEMPLATE) == 0 ? "request-success-rate" : m->name;
         double good, bad;
 
         value_of(w->spec, m, m->observe_only ? WANTED_BAD : WANTED_GOOD, &good);
         if (!value_of(w->spec, m, WANTED_BAD, &bad))
             bad = good;
-        has_rate = has_rate || metric_is_success_rate(m);
+        has_rate = has_rate || metric_is_success_rate(m) || name != m->name;
         if (fault == FAULT_STARVES && judge_counts(&m->judge)) { /* neither side has a request */
-            strbuf_addf(out, "%s: {versions: {p2: 100, p3: 0, default: none}}, ", m->name);
+            strbuf_addf(out, "%s: {versions: {p2: 100, p3: 0, default: none}}, ", name);
             continue;
         }
-        strbuf_addf(out, "%s: {versions: {p2: 100, p3: 0, v3: %.3f, default: %.3f, v2: ", m->name,
+        strbuf_addf(out, "%s: {versions: {p2: 100, p3: 0, v3: %.3f, default: %.3f, v2: ", name,
                     w->plot->v3_is_bad ? bad : good, good);
         if (fault == FAULT_UNREAD)
             strbuf_adds(out, "{error: down}");
         else if (fault == FAULT_STARVES || fault == FAULT_QUIET)
-            strbuf_addf(out, "{value: %.3f, requests: 1}", good);
+            strbuf_addf(out, "{value: %.3f, requests: %llu}", good, requests);
         else if (fault == FAULT_WORSE && compares_samples(m))
             strbuf_addf(out, "%.3f", worse_than(w->spec, m, good, bad));
         else
             strbuf_addf(out, "%.3f", fault == FAULT_BAD ? bad : good);
         strbuf_adds(out, "}}, ");
     }
-    if (!has_rate) /* the partner's metric; it also has the counts of all judges */
-        strbuf_addf(out, "request-success-rate: {versions: {p3: 0, default: 100, v2: %s}}",
-                    fault == FAULT_STARVES || fault == FAULT_QUIET ? "{value: 100, requests: 1}"
-                                                                   : "100");
+    /* The partner's metric. It also has the counts of all judges. */
+    if (!has_rate && (fault == FAULT_STARVES || fault == FAULT_QUIET))
+        strbuf_addf(out, PARTNER_METRIC "{value: 100, requests: %llu}}}", requests);
+    else if (!has_rate)
+        strbuf_adds(out, PARTNER_METRIC "100}}");
     strbuf_addc(out, '}');
 }
 
@@ -203,6 +222,8 @@ static bool can_have(const struct writing *w, enum fault fault)
         return spec_deciding_metrics(w->spec) > 0;
     if (fault == FAULT_QUIET)
         return counted_is_used(w->spec);
+    if (fault == FAULT_LINGERS)
+        return counted_is_used(w->spec) && has_metric_that_fails(w->spec);
     if (fault == FAULT_STARVES && counted_is_used(w->spec))
         return !w->spec->skip_analysis;
     if (fault == FAULT_STARVES || fault == FAULT_BLINKS)
@@ -234,6 +255,22 @@ static void draw_hooks(struct writing *w)
     }
 }
 
+/* The version is quiet, and bad for one interval shortly before each of its waits would end. */
+static void draw_relapses(struct writing *w)
+{
+    const ms_t interval_ms = w->spec->analysis.interval_ms;
+    ms_t at_ms = w->plot->deploy_ms + interval_ms;
+
+    set_fault(w, 0, FAULT_QUIET);
+    for (int32_t i = 0; i < w->spec->analysis.threshold - 1 && i < RELAPSES_MAX; i++) {
+        const ms_t limit_ms = request_waits_limit_ms(w->spec, i == 1);
+
+        at_ms += most(limit_ms - up_to(w->rng, 3 * interval_ms), 2 * interval_ms);
+        set_fault(w, at_ms, FAULT_BAD);
+        set_fault(w, at_ms + interval_ms, FAULT_QUIET);
+    }
+}
+
 static void draw_fault(struct writing *w, ms_t release_ms)
 {
     struct plot *p = w->plot;
@@ -244,6 +281,10 @@ static void draw_fault(struct writing *w, ms_t release_ms)
     p->closed_gate = p->fault == FAULT_GATE ? p->closed_gate : NULL;
     if (p->fault == FAULT_NONE || p->fault == FAULT_GATE)
         return;
+    if (p->fault == FAULT_LINGERS) {
+        draw_relapses(w);
+        return;
+    }
     p->fault_ms = one_in(w->rng, 3) ? 0 : p->deploy_ms + up_to(w->rng, release_ms);
     if (p->fault == FAULT_BLINKS) {
         ms_t at_ms = p->fault_ms;

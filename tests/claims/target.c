@@ -6,10 +6,18 @@
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/in_place.h"
 #include "adapters/manifest/judge_spec.h"
+#include "adapters/manifest/template_queries.h"
 #include "adapters/yaml/yaml_out.h"
 #include "tests/claims/attack.h"
 
 #define WEIGHT_BY ANNOTATION_PREFIX "weight-by"
+
+static const struct template_query counted_template = {
+    .ns = "",
+    .name = COUNTED_TEMPLATE,
+    .promql =
+        "100 * sum(rate(http_requests_total{app=\"{{ target }}\",code!~\"5..\"}[{{ interval }}]))"
+        " / sum(rate(http_requests_total{app=\"{{ target }}\"}[{{ interval }}]))"};
 
 static cJSON *reference(const char *version, const char *kind, const char *name)
 {
@@ -75,7 +83,7 @@ static void add_judge_queries(cJSON *annotations, const char *metric, int index)
     snprintf(key, sizeof key, JUDGE_ANNOTATIONS ".%s", metric);
     judge = json_text(annotations, key);
     snprintf(key, sizeof key, JUDGE_ANNOTATIONS "-requests.%s", metric);
-    if (strstr(judge, "anytime") || strstr(judge, "min-samples"))
+    if (strstr(judge, "anytime") || strstr(judge, "min-samples") || strstr(judge, "gather"))
         build_set(annotations, key, build_str("sum(increase(calls{app=\"{{ target }}\"}[1m]))"));
     snprintf(key, sizeof key, JUDGE_ANNOTATIONS "-errors.%s", metric);
     if (strstr(judge, "anytime"))
@@ -98,7 +106,8 @@ static void vary_annotations(cJSON *annotations, const cJSON *analysis, struct r
         build_set(annotations, ANNOTATION_PREFIX "group", build_str("checkout"));
     if (one_in(vary, 5) && json_count(json_get(analysis, "metrics")) > 0)
         build_set(annotations, JUDGE_ANNOTATIONS ".request-success-rate",
-                  build_str("threshold min-samples=50"));
+                  build_str(one_in(vary, 2) ? "threshold min-samples=50"
+                                            : "threshold gather=40 max-wait=20m"));
     if (one_in(vary, 4)) {
         build_set(annotations, ANNOTATION_PREFIX "git-secret", build_str("git"));
         build_set(annotations, ANNOTATION_PREFIX "git-path", build_str("apps/shop"));
@@ -204,7 +213,7 @@ static bool passes_check(const cJSON *object)
 
 static bool read_target(struct target *t)
 {
-    struct canary_options options = {.deviations = PROFILE_DEFAULT};
+    struct canary_options options = {.deviations = PROFILE_DEFAULT, .templates = &counted_template};
     struct diags diags;
     bool ok;
 
@@ -311,13 +320,17 @@ void target_write(const struct target *t, const struct plot *plot, struct strbuf
     for (uint32_t i = 0; i < s->analysis.metric_count; i++) {
         const char *name = s->analysis.metrics[i].template_name;
 
-        if (name)
-            strbuf_addf(out,
-                        "---\napiVersion: flagger.app/v1beta1\nkind: MetricTemplate\n"
-                        "metadata: {name: %s}\nspec:\n"
-                        "  provider: {type: prometheus, address: \"http://prometheus\"}\n"
-                        "  query: metric_%u_of_" TARGET_NAME "\n",
-                        name, i);
+        if (!name)
+            continue;
+        strbuf_addf(out,
+                    "---\napiVersion: flagger.app/v1beta1\nkind: MetricTemplate\n"
+                    "metadata: {name: %s}\nspec:\n"
+                    "  provider: {type: prometheus, address: \"http://prometheus\"}\n",
+                    name);
+        if (strcmp(name, COUNTED_TEMPLATE) == 0)
+            strbuf_addf(out, "  query: '%s'\n", counted_template.promql);
+        else
+            strbuf_addf(out, "  query: metric_%u_of_" TARGET_NAME "\n", i);
     }
     if (s->has_autoscaler)
         strbuf_addf(out,
