@@ -131,7 +131,8 @@ test_prove_counts_the_check_that_starts_the_load() {
     exits 0 "$coalmine" prove c.yaml --no-stories --mishaps 0 --done-within 10m # a built-in metric waits for its first value
     sed -i 's/metrics: .*/metrics: [/; s/name: request-duration/name: own, templateRef: {name: own}/' c.yaml
     template own "$(share 'code=~"5.."')" >t.yaml
-    exits 4 "$coalmine" prove c.yaml t.yaml --no-stories --mishaps 0 --done-within 9m
+    exits 0 "$coalmine" prove c.yaml t.yaml --no-stories --mishaps 0 --done-within 10m # and so does a template
+    exits 4 "$coalmine" prove c.yaml t.yaml --no-stories --mishaps 0 --done-within 9m --profile flagger-1.44
     says 'its first check comes before the load test'
     template own 'max(container_memory_working_set_bytes{container="{{ target }}"}) / 1e6' >t.yaml
     exits 0 "$coalmine" prove c.yaml t.yaml --no-stories --mishaps 0 --done-within 9m

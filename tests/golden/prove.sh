@@ -23,12 +23,12 @@ canary:
 END
 sed 's/threshold: 2/threshold: 3/' old.yaml >new.yaml
 
-proves 0 '✗ a closed gate' old.yaml --no-stories --max-weight 30 --gone-within 2m --done-within 6m
+proves 0 '✗ a closed gate' old.yaml --no-stories --max-weight 30 --gone-within 1m --done-within 6m
 [ ! -e stories ] || fail "--no-stories has written some"
 proves 0 'Not tried: any fault (--mishaps 1)' old.yaml -o wide --no-stories
 proves 0 'Not tried: 2 faults before' old.yaml -o wide --no-stories --mishaps 1
 proves 1 'stories/podinfo.test.gates.2.yaml' old.yaml new.yaml --strict
-proves 1 '"overBudget":true,"story":"stories/podinfo.test.gone-within.yaml","ms":120000' old.yaml --gone-within 119s -o json
+proves 1 '"overBudget":true,"story":"stories/podinfo.test.gone-within.yaml","ms":60000' old.yaml --gone-within 59s -o json
 proves 1 'takes 6m, longer than 5m' - --done-within 5m <old.yaml
 proves 1 'the old policy has rolled it back by then' new.yaml --against old.yaml
 ! grep -q complete out || fail "a search that ends at its first story is called complete"
@@ -48,7 +48,7 @@ proves 0 'Not covered: a promotion by hand, routes changed by hand, a primary th
 proves 0 '"checks":3,"exceptions":["promote","routes","primary-down","edit"]' old.yaml --no-stories -o json
 sed 's/type: confirm-promotion/timeout: 10s/' old.yaml >quick.yaml
 sed 's/type: confirm-promotion/timeout: 30m/' old.yaml >slow.yaml
-proves 1 'can stay for 31m after the first failed check (including the timeouts of webhooks; otherwise 2m)' slow.yaml --gone-within 2m
+proves 1 'can stay for 31m after the first failed check (including the timeouts of webhooks; otherwise 1m)' slow.yaml --gone-within 2m
 proves 1 'can expose users more' slow.yaml --against quick.yaml
 sed 's|^canary:|&\n  annotations: {coalmine.dev/group: shop}|' old.yaml >member.yaml
 proves 4 'the other members of group "shop"' member.yaml --no-stories --done-within 6m

@@ -216,7 +216,7 @@ static void add_judges(cJSON *names, const struct analysis_spec *was,
         if (!y || x->observe_only)
             continue;
         if (judge_gathers(&x->judge) != judge_gathers(&y->judge))
-            build_append(names, build_strf("gather, and so the window, of metric %s", x->name));
+            build_append(names, build_strf("gather, and so the wait, of metric %s", x->name));
         else if (may_stop_less(x, y, allows_delay))
             build_append(names,
                          build_strf("a bound of metric %s (its judge reads the primary)", x->name));

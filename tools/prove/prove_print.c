@@ -291,8 +291,6 @@ static void add_assumptions(struct strbuf *out, const struct proof_report *r)
     strbuf_adds(out, "  Not covered, unless a line names it: manual commands, a second deploy");
     strbuf_adds(out, all & unusual ? ", " : "");
     strbuf_add_exceptions(out, all & unusual);
-    if (r->mishaps == 0 && (all & EXCEPT(FEW_REQUESTS)))
-        strbuf_addf(out, ", %s", exception_texts[EXCEPT_FEW_REQUESTS].words);
     strbuf_adds(out,
                 ".\n  -o wide lists every assumption, and the waits that the times include.\n");
 }
