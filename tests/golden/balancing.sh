@@ -159,10 +159,13 @@ test_outlier_detection_is_named_while_a_metric_may_count_probes() {
         canary "$series"
         warns ${want:+"$want"}
     done <<END
-httpGet: {path: /readyz, port: http}||CM769
-httpGet: {path: /readyz, port: http}|http_requests_total|CM769
+httpGet: {path: /ping, port: http}||CM769
+httpGet: {path: /ping, port: http}|http_requests_total|CM769
 httpGet: {path: /readyz, port: http}|calls_total ignore.path=/metrics|CM769
-grpc: {port: 80}|grpc_server_handled_total status=grpc_code codes=grpc|CM769
+httpGet: {path: /readyz, port: http}||
+httpGet: {path: /readyz, port: http}|http_requests_total|
+httpGet: {path: /actuator/health/readiness, port: http}|http_server_requests_seconds_count|
+grpc: {port: 80}|grpc_server_handled_total status=grpc_code codes=grpc|
 httpGet: {path: /readyz, port: http}|http_requests_total ignore.path=/readyz,/metrics|
 httpGet: {path: /actuator/health, port: http}|http_server_requests_seconds_count ignore.uri=/actuator*|
 httpGet: {path: /readyz, port: http}|http_requests_total only.route=/api/*|
@@ -207,7 +210,7 @@ test_a_query_that_names_a_probe_leaves_it_out() {
 }
 
 test_replica_based_steps_get_the_warnings_and_a_switch_gets_none() {
-    mode='coalmine.dev/weight-by: pods'
+    mode='coalmine.dev/weight-by: pods' probe='httpGet: {path: /ping, port: http}'
     canary http_requests_total
     policy "$outliers, $by_address"
     warns CM767 CM768 CM769

@@ -18,6 +18,8 @@ test_built_in_metrics_need_no_longer_window_and_no_higher_threshold() {
     equals "$(reported)" ''
     hurried notes='series: istio'
     equals "$(reported)" ''
+    hurried notes='judge.request-success-rate: consecutive k=2'
+    equals "$(reported)" ''
 }
 test_the_findings_stay_wherever_the_default_verdict_is_off() {
     hurried
@@ -26,6 +28,8 @@ test_the_findings_stay_wherever_the_default_verdict_is_off() {
     equals "$(reported)" 'CM204 CM208 CM209'
     hurried
     sed -i "s|name: request-success-rate,|name: own, query: '$own_errors',|; s/min: 99/max: 1/" web.yaml
+    equals "$(reported)" ''
+    sed -i 's/{{ interval }}/25s/g' web.yaml # a fixed window has no count
     equals "$(reported)" 'CM204 CM208'
 }
 test_diff_reports_them_under_flaggers_profile() {

@@ -276,9 +276,9 @@ test_a_latency_must_move_the_right_way() {
     tested 1 'misses'
 }
 test_the_time_between_scrapes_can_be_stated() {
-    window=30s policy errors 'max: 1' "$(errors "$new")"
+    window=30s policy errors 'max: 1' "$(errors "$new" | sed 's/{{ interval }}/30s/g')" # a window with a count would widen
     tested 0 'with 30s, a healthy release is not promoted'
-    window=15s policy errors 'max: 1' "$(errors "$new")"
+    window=15s policy errors 'max: 1' "$(errors "$new" | sed 's/{{ interval }}/15s/g')"
     tested 1 'assumed a scrape every 15s'
     tested 0 'stops 50% errors' --scrape-interval 5s
     tested 2 'at least 1s' --scrape-interval 1ms

@@ -1,4 +1,4 @@
-# says: nothing
+# says: CM319:34 CM319:35 CM319:36
 apiVersion: flagger.app/v1beta1
 kind: MetricTemplate
 metadata: {name: share, namespace: prod}

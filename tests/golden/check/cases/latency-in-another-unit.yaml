@@ -1,4 +1,4 @@
-# says: CM317:33 CM304:43 CM307:44 CM317:49
+# says: CM317:33 CM304:43 CM319:43 CM307:44 CM319:44 CM317:49 CM319:59 CM319:60 CM319:61
 apiVersion: flagger.app/v1beta1
 kind: MetricTemplate
 metadata: {name: seconds, namespace: prod}

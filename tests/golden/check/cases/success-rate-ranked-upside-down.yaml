@@ -1,4 +1,4 @@
-# says: CM430:18
+# says: CM430:18 CM319:20
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata:

@@ -1,4 +1,4 @@
-# says: CM304:13 CM415:29 CM706:40 CM706:47
+# says: CM304:13 CM319:13 CM319:14 CM319:15 CM415:29 CM706:40 CM706:47
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata: {name: shop, namespace: prod}
