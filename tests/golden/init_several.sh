@@ -5,6 +5,8 @@
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/shop_services.sh
 . "$root/tests/support/shop_services.sh"
+# shellcheck source=tests/support/until.sh
+. "$root/tests/support/until.sh"
 
 three() { service web 4 && service cart 2 && service pay 10; }
 times_said() { grep -cF -- "$1" "$err"; }
@@ -110,5 +112,14 @@ test_a_chart_labels_its_canaries_and_says_how_to_get_one_verdict() {
     "$coalmine" init --in-place --name web rendered.yaml 2>/dev/null | sed "s/'{{ .Release.Name\(space\)\?.}}'/shop/" >canary.yaml
     exits 0 "$coalmine" init --name web rendered.yaml canary.yaml
     says "$label"
+}
+test_a_namespace_of_a_cluster_gets_its_canaries() {
+    { echo '{apiVersion: v1, kind: Namespace, metadata: {name: shop}}' && three; } >app.yaml
+    "$coalmine" cluster --port 0 --write-kubeconfig kube.yaml --apply "$root/crds" --apply app.yaml >url 2>&1 &
+    cluster=$!
+    trap 'kill $cluster' EXIT
+    until_true grep -q http:// url && until_true test -s kube.yaml
+    exits 0 "$coalmine" init --kubeconfig kube.yaml -n shop
+    equals "$(targets "$out")" 'cart pay web'
 }
 run_cases
