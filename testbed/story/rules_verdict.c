@@ -154,7 +154,8 @@ static enum quality quality_of_reading(const struct stage *s, const struct watch
         return QUALITY_UNCLEAR;
     /* Whether a slower version fails depends on its requests, and on the primary's errors. */
     if (is_mean_without_bound(metric))
-        return old.kind == READING_VALUE && r->value <= 2 * old.value && asked_by(s, w).last_step > 0
+        return old.kind == READING_VALUE && r->value <= 2 * old.value &&
+                       asked_by(s, w).last_step > 0
                    ? QUALITY_GOOD
                    : QUALITY_UNCLEAR;
     if (!reading_is_bad(r, metric))

@@ -218,7 +218,7 @@ static int print_all(const struct several *s)
     if (apps.count == 0) /* `&& mv` must not empty the user's file */
         return s->has_warned || s->saved_count > 0 ? EXIT_NO : EXIT_INPUT;
     if (has_any_canary(s->in))
-        fputs("The output lacks the Canaries that you have, so do not replace their file with it.\n",
+        fputs("The output lacks the Canaries that you have, so do not replace their file.\n",
               stderr);
     print_written(s, apps);
     return EXIT_YES;

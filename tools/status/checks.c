@@ -146,7 +146,7 @@ static bool is_above_primary(const struct outlook *o, const struct metric_spec *
            value > relative_limit_beside(primary);
 }
 
-/* Return the primary's mean with which a relative metric was last compared, or NaN if it was not. */
+/* Return the primary's mean with which a relative metric was last compared, or else NaN. */
 static double compared_with(const struct outlook *o, const struct metric_spec *m)
 {
     double value;

@@ -50,8 +50,8 @@ static bool is_reloaded(const struct object *deployment)
 static void note_same_image(const struct app *app, const struct object *other, struct strbuf *out)
 {
     if (app->wishes->among_several)
-        strbuf_adds(out, "  - Some Deployments share an image. Without a group, one keeps a version "
-                         "that is rejected for another, until you revert the deploy.\n");
+        strbuf_adds(out, "  - Some Deployments share an image. Without a group, one keeps a "
+                         "version that is rejected for another, until you revert the deploy.\n");
     else
         strbuf_addf(out,
                     "  - Deployment %s has the same image, and keeps a version that is rejected "

@@ -71,7 +71,8 @@ static struct row row_of(const struct app *app, bool shows_mode)
     row.cells[TRAFFIC] = cell_of(app, &text);
     analysis_add_stops(app, &text);
     row.cells[STOPS] = cell_of(app, &text);
-    strbuf_adds(&text, r.misses_deadline || takes_ms == MS_NEVER ? "" : duration_text(takes_ms).text);
+    if (!r.misses_deadline && takes_ms != MS_NEVER)
+        strbuf_adds(&text, duration_text(takes_ms).text);
     row.cells[TAKES] = cell_of(app, &text);
     strbuf_adds(&text, duration_text(release_time_longest_ms(app, r)).text);
     row.cells[LONGEST] = cell_of(app, &text);
@@ -137,14 +138,16 @@ void app_summary_notes(const struct app *app, struct strbuf *out)
 void apps_group_advice(struct apps apps, struct strbuf *out)
 {
     const struct app *slowest = apps.items[0];
-    ms_t slowest_ms = 0;
+    ms_t slowest_ms = 0, longest_ms = 0;
 
     if (apps.count < 2 || slowest->tool != TOOL_HELM)
         return;
     for (size_t i = 0; i < apps.count; i++) {
         const struct app *app = apps.items[i];
-        const ms_t ms = usual_ms(app, release_time_simulate(app));
+        const struct healthy_release r = release_time_simulate(app);
+        const ms_t ms = usual_ms(app, r);
 
+        longest_ms = most(longest_ms, release_time_longest_ms(app, r));
         if (ms > slowest_ms) {
             slowest = app;
             slowest_ms = ms;
@@ -156,7 +159,8 @@ void apps_group_advice(struct apps apps, struct strbuf *out)
                 slowest->as_helm_template ? "'{{ .Release.Name }}'" : "RELEASE",
                 slowest->wishes->among_several);
     if (slowest_ms != MS_NEVER)
-        strbuf_addf(out, "%s, and for ", duration_text(slowest_ms).text);
-    strbuf_addf(out, "%s at worst.\n",
-                duration_text(release_time_longest_ms(slowest, release_time_simulate(slowest))).text);
+        strbuf_addf(out, "%s (worst case %s).\n", duration_text(slowest_ms).text,
+                    duration_text(longest_ms).text);
+    else
+        strbuf_addf(out, "up to %s.\n", duration_text(longest_ms).text);
 }
