@@ -240,8 +240,8 @@ static void restart_after_abort(void)
 
 START_TEST(a_restart_after_an_abort_does_not_release_the_aborted_version)
 {
-    static const char recipe[] = "Otherwise the restart either restarts nothing, or [releases the "
-                                 "aborted version again]";
+    static const char recipe[] = "`kubectl rollout restart` would otherwise do nothing, or "
+                                 "[release the aborted version again]";
 
     expect_in_page("docs/operations/production-is-broken.md", recipe);
     expect_in_page("docs/start/concepts.md", recipe);
