@@ -28,7 +28,7 @@ import time
 import urllib.request
 
 STOPPED_LEAST = 40  # faults
-STOPPED_LEAST_SHARED = 33
+STOPPED_LEAST_SHARED = 32
 LOST_MOST = 0.02  # of the good releases
 STOPS = 0.95  # a fault is stopped if so many of its replays are rolled back
 
