@@ -84,6 +84,7 @@ static const char *command_of(const cJSON *canary)
     return json_text(json_at(canary, "metadata", "annotations", NULL), COMMAND_ANNOTATION);
 }
 
+/* An aborted version may be released again after `retry`, `promote`, a deploy or an undo. */
 void commands_event(const struct stage *s, struct watched *w, const struct story_event *e)
 {
     bool again = is_command(e, "retry") || is_command(e, "promote");
@@ -182,7 +183,11 @@ static bool was_answered(const struct stage *s, const char *command)
     return search.found;
 }
 
-/* Who takes a command up says so before it goes: one that is not there was done already. */
+/*
+ * Who takes a command up says so before it goes: one that is not there was done already. If a
+ * replaced manifest has removed the command, the operator may have read it already, and may carry
+ * it out once.
+ */
 void rules_of_event(struct stage *s, struct watched *w, const cJSON *event)
 {
     const char *message = json_text(event, "message");
@@ -211,7 +216,10 @@ void commands_at_end(struct stage *s, struct watched *w)
         rule_broken(s, RULE_ANSWERED, w, "%s was never answered", owed);
 }
 
-/* What a person asked for is taken away: was it done? */
+/*
+ * What a person asked for is taken away: was it done? Its answer may come later if Events are
+ * refused or throttled, or in in-place mode if calls get no response.
+ */
 static void judge_command(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     static const struct {

@@ -235,7 +235,10 @@ void declared_event(const struct stage *s, struct watched *w, const struct story
 
 static const char scaler_bounds[] = "bounds of the autoscaler";
 
-/* What production lacks, and the status does not explain; or NULL. */
+/*
+ * What production lacks, and the status does not explain; or NULL. The primary may lack its
+ * autoscaler while the condition Routed says that the copy is refused.
+ */
 static const char *find_gap(const struct stage *s, const struct watched *w, const struct seen *now)
 {
     const bool has_template = !lacks_template(s, w, now);

@@ -56,6 +56,7 @@ static bool is_left_out(const struct stage *s, const struct watched *w, struct w
            other->checked[i].good == 0;
 }
 
+/* A member may be promoted without its group by `promote`, a quick revert or `skipAnalysis`. */
 void group_change(struct stage *s, struct watched *w, const struct seen *now)
 {
     struct story_asked a;

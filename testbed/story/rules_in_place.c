@@ -82,6 +82,10 @@ bool in_place_is_leaving(const struct stage *s, struct watched *w, const struct 
            (set != o->newest || weight_of(s, w) < 0 || strcmp(side, "canary") != 0);
 }
 
+/*
+ * While the admission policies are missing or bypassed, the version of the Deployment may become
+ * stable without checks, even after an abort. Any other version needs its checks.
+ */
 static void note_trials(const struct stage *s, struct watched *w, const struct owned_sets *o)
 {
     struct in_place_facts *f = &w->in_place;
@@ -313,6 +317,10 @@ bool in_place_may_write(const struct watched *w, const struct simkube_write *wri
            is_of(write, "services", w->service, "-canary");
 }
 
+/*
+ * The operator may only pause the Deployment of a deleted Canary, to keep an unpromoted version
+ * off. That needs an objection against some version, or a life in which calls fail.
+ */
 static void judge_spec(struct stage *s, const struct watched *w, const struct simkube_write *write)
 {
     const cJSON *after = json_get(write->after, "spec");

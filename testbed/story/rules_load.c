@@ -128,6 +128,10 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
         rule_broken(s, RULE_SHARE, w, "a version gets all users back without its steps");
 }
 
+/*
+ * Limit how long traffic that should return stays on the canary. The traffic of an A/B test returns
+ * all at once, so it may wait until the primary has the pods for all of it.
+ */
 void load_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     const struct story_users *u = &w->seen.users;

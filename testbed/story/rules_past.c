@@ -38,6 +38,7 @@ static bool limits_pods(const struct stage *s, const struct happened *h, enum st
     return h->event->sides[side] >= 0 && h->event->sides[side] != PODS_ALL;
 }
 
+/* Does this exception outlast its release, as a persistent fault or an unanswered command does? */
 static bool lasts(const struct stage *s, const struct watched *w, const struct happened *h)
 {
     const struct story_event *e = h->event;
@@ -253,6 +254,7 @@ bool is_turned_back(const struct watched *w)
     return w->progress.is_promoted_to && w->seen.revision[SIDE_CANARY] == w->progress.settled;
 }
 
+/* The rolling update that replaced the version adds its time to that of `quick-revert`. */
 bool may_be_quick_revert(const struct watched *w, const struct story_asked *a)
 {
     if (is_turned_back(w))

@@ -19,6 +19,7 @@ static uint64_t config_now(const struct stage *s, const struct watched *w)
     return hash;
 }
 
+/* Note the config that a pod starts with. A failed pod, as after a preemption, no longer counts. */
 static void note_pod(const struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     struct target_pods *p = &w->pods;

@@ -102,6 +102,10 @@ static bool is_unstarted(const struct stage *s, const struct watched *w)
              !in_place_stays_rejected(w) && !differs_by_lost_config(s, w)));
 }
 
+/*
+ * A release may wait for a person, a gate, its window, the queue or its group. A promotion may also
+ * wait for a primary that lacks over a quarter of its pods.
+ */
 static void judge_standstill(struct stage *s, struct watched *w, const struct story_asked *a,
                              ms_t ms)
 {
@@ -153,7 +157,11 @@ static void judge_second_try(struct stage *s, struct watched *w, const struct st
                     "a release that ended for lack of evidence is not tried again");
 }
 
-/* The operator looks once in an interval. A pod that is ready for less may still be starting. */
+/*
+ * The operator looks once in an interval. A pod that is ready for less may still be starting.
+ * Crashes count only after that, or once the version has had traffic. Until then, only the deadline
+ * applies.
+ */
 static void note_readiness(const struct stage *s, struct watched *w, const struct story_asked *a,
                            ms_t ms)
 {
@@ -171,7 +179,10 @@ static void note_readiness(const struct stage *s, struct watched *w, const struc
         p->seen_ready = true;
 }
 
-/* A slow webhook or a wait for pods may hold the tick up. */
+/*
+ * A slow webhook or a wait for pods may hold the tick up. A promotion that is a quick revert itself
+ * may go on.
+ */
 static void judge_turn(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     struct progress *p = &w->progress;

@@ -35,6 +35,7 @@ void release_note_primary(const struct stage *s, struct watched *w, const cJSON 
         w->written.whole_ms = stage_now(s);
 }
 
+/* A version needs a good check for each step. One is enough if the primary was broken. */
 void release_judge_promotion(struct stage *s, struct watched *w)
 {
     struct story_asked a = asked_by(s, w);
@@ -119,7 +120,10 @@ bool primary_is_unused(const struct watched *w)
            (u->share[SIDE_PRIMARY] == 0 || u->ready[SIDE_PRIMARY] == 0);
 }
 
-/* Without the record, the flags are in an annotation, which is not written with the status. */
+/*
+ * Without the record, the flags are in an annotation, which is not written with the status. The
+ * flags may also disagree while calls fail at random.
+ */
 static void judge_flags(struct stage *s, const struct watched *w, const cJSON *canary)
 {
     cJSON *state = release_record_state(json_get(canary, "status"));

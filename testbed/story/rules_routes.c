@@ -54,7 +54,10 @@ void rules_note_ready(const struct stage *s, struct watched *w)
     }
 }
 
-/* How long after a side has lost its last pod may a write still send it more traffic? */
+/*
+ * How long after a side has lost its last pod may a write still send it more traffic? With delayed
+ * or refused calls, the write may have been decided long before.
+ */
 static ms_t ready_grace_ms(const struct stage *s, const struct watched *w)
 {
     const struct story_asked a = asked_by(s, w);

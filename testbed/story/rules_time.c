@@ -8,8 +8,11 @@
 
 #define SLOW_MS 200 /* of a request; with more, a tick takes longer than SLACK_MS */
 
-/* For how long users may be on a version that fails: until `threshold` checks have, or one check
- * during the watch. */
+/*
+ * For how long users may be on a version that fails: until `threshold` checks have, or one check
+ * during the watch. A check takes as long as its webhooks, and a warm-up adds its time and one
+ * metric window.
+ */
 static ms_t failing_ms_max(const struct stage *s, const struct watched *w,
                            const struct story_asked *a)
 {
@@ -73,7 +76,11 @@ static bool is_quiet_at_gate(const struct stage *s, const struct watched *w,
            (s->story->traffic > 0 || old.kind == READING_NONE);
 }
 
-/* Users on the new version, while the primary could take them. */
+/*
+ * Users on the new version, while the primary could take them. The clocks stand during a pause, and
+ * while the API server refuses to move the traffic. They also stand while the verdict may wait for
+ * requests. With little traffic, only the deadline limits how long a bad version serves.
+ */
 static void judge_serving(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0 &&
@@ -185,7 +192,10 @@ static enum story_rule rule_of_nowhere(const struct stage *s)
     return has_left_mesh(s) ? RULE_RELEASES : s->watched_count > 1 ? RULE_SHARING : RULE_NOWHERE;
 }
 
-/* One side has no pods, and the other has some. */
+/*
+ * One side has no pods, and the other has some. If a deploy tool's selector has misrouted the
+ * traffic, another Canary's release is not to blame.
+ */
 static void judge_nowhere(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     const struct story_users *u = &w->seen.users;
