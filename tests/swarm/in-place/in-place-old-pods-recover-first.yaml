@@ -1,3 +1,5 @@
+# If the old pods recover first, the new ones keep their place until the next tick. If that tick
+# falls between the two recoveries, the release starts over, and keeps only its first step's pods.
 life: v1
 title: new pods that recover a moment later are not stopped
 canary: {provider: kubernetes, analysis: {interval: 1m, threshold: 3, stepWeights: [10, 50]}}
