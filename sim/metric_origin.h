@@ -4,11 +4,16 @@
 
 #include "sim/metric.h"
 
-/*
- * Check whether `source` may take its answer from `part`, at the scenario time `at_ms` and with
- * `revision` under test. Both sides of a pair count, and so does each entry of a list of checks.
- */
+/* A check of a metric, as a record shows it. */
+struct metric_moment {
+    ms_t at_ms;          /* scenario time */
+    revision_t revision; /* under test */
+    /* The source was evaluated this often before. A query that a fault has failed does not count. */
+    uint32_t calls_min, calls_max;
+};
+
+/* Check whether `source` may take its answer from `part`. Both sides of a pair count. */
 bool metric_may_read(const struct metric_source *source, const struct metric_source *part,
-                     ms_t at_ms, revision_t revision);
+                     const struct metric_moment *moment);
 
 #endif

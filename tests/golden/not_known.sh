@@ -151,6 +151,15 @@ test_the_export_of_an_earlier_version_does_not_doubt_the_next() {
     exits 0 "$coalmine" test s.yaml
 }
 
+test_an_export_in_a_list_answers_only_its_own_check() {
+    rows {0..180..60},100
+    scenario "$rate" 'metrics: {request-success-rate: [100, {csv: e.csv}, 100]}' 'expect: {phase: Succeeded}'
+    exits 0 "$coalmine" test s.yaml
+    scenario "$rate" 'metrics: {request-success-rate: [100, {csv: e.csv}]}' 'expect: {phase: Succeeded}'
+    exits 1 "$coalmine" test s.yaml
+    says 'e.csv ends before the verdict'
+}
+
 test_only_the_checks_that_read_an_export_can_outlast_it() {
     local next
     rows 0,100 60,100 {120..240..60},80 300,100 # the real rollback has cured the service

@@ -9,25 +9,37 @@ static const struct metric_spec *metric_of(const struct row *check)
     return &check->spec->analysis.metrics[check->u.check.index];
 }
 
-/* Return the revision that was under test at a row of the record. */
-static revision_t revision_at(const struct record *record, const struct row *row)
+/* Find the revision that was under test at a check, and count its metric's earlier checks. */
+static struct metric_moment moment_of(const struct record *record, const struct row *check)
 {
-    for (size_t i = (size_t)(row - record->rows); i-- > 0;)
-        if (record->rows[i].kind == ROW_ROLLOUT && record->rows[i].canary == row->canary)
-            return record->rows[i].u.rollout.to;
-    return 0;
+    struct metric_moment moment = {.at_ms = check->at_ms - record->info.epoch_ms};
+
+    for (const struct row *row = record->rows; row < check; row++) {
+        if (row->canary != check->canary)
+            continue;
+        if (row->kind == ROW_ROLLOUT)
+            moment.revision = row->u.rollout.to;
+        if (row->kind == ROW_CHECK && row->u.check.index == check->u.check.index) {
+            moment.calls_min += row->u.check.has_value;
+            moment.calls_max++;
+        }
+    }
+    return moment;
 }
 
 /* Check whether `row` is a check of the export, and not of another version's or time's source. */
 static bool reads_export(const struct record *record, const struct row *row,
                          const struct metric_export *e)
 {
+    struct metric_moment moment;
+
     if (row->kind != ROW_CHECK || row->canary != e->canary ||
         strcmp(metric_of(row)->name, e->metric) != 0)
         return false;
-    return e->whole == &e->source.source ||
-           metric_may_read(e->whole, &e->source.source, row->at_ms - record->info.epoch_ms,
-                           revision_at(record, row));
+    if (e->whole == &e->source.source)
+        return true;
+    moment = moment_of(record, row);
+    return metric_may_read(e->whole, &e->source.source, &moment);
 }
 
 /*
