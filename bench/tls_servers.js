@@ -1,9 +1,9 @@
 // The TLS servers of bench/memory, on 127.0.0.1: HTTP/2 in front of the simulated API, and a closed gate.
-//   node tls_servers.js FOLDER API_URL      FOLDER has key and cert; prints both ports
+//   node tls_servers.js FOLDER API_URL [DELAY_MS]      FOLDER has key and cert; prints both ports. Each response of the API is delayed.
 // The gate's /counts answers with the most API connections that were open at once, and how many Canaries have asked it.
 const fs = require('fs'), http = require('http'), http2 = require('http2'), https = require('https');
 const { once } = require('events');
-const [folder, api] = process.argv.slice(2);
+const [folder, api, delay = 0] = process.argv.slice(2);
 const identity = { key: fs.readFileSync(`${folder}/key`), cert: fs.readFileSync(`${folder}/cert`) };
 const agent = new http.Agent({ keepAlive: true });
 const callers = new Set();
@@ -15,7 +15,7 @@ function forward(request, response) {
     const upstream = http.request(api + request.url, { method: request.method, headers, agent }, answer => {
         response.writeHead(answer.statusCode, { 'content-type': 'application/json' });
         response.on('close', () => answer.complete || answer.destroy());
-        answer.pipe(response);
+        setTimeout(() => answer.pipe(response), Number(delay));
     });
     upstream.on('error', () => response.destroy());
     request.pipe(upstream);

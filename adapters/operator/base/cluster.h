@@ -132,6 +132,8 @@ bool feed_is_current(const struct feed *f);
  */
 uint64_t feed_object(const struct feed *f, const char *ns, const char *name);
 uint16_t feed_place(const struct feed *f, const char *ns, const char *name);
+/* Is this the kind of ConfigMaps or of Secrets? */
+bool is_config_resource(const struct resource *r);
 /* Is this a kind of a mesh's routes? Such objects may live in another cluster. */
 bool is_mesh_resource(const struct resource *r);
 /* Stop the watches of namespaces that have no Canary, or that a cluster-wide watch covers. */
@@ -233,6 +235,7 @@ struct read {
 struct tick_reads {
     struct read *items;
     size_t count, cap;
+    size_t config_bytes;  /* the size of the ConfigMaps and Secrets among them */
     unsigned past_caches; /* while this is not 0, every read asks the API server */
     struct strbuf failed; /* why a read failed though the object may exist; "" = none failed */
     bool forbidden;       /* that read failed for lack of an RBAC permission */
@@ -253,6 +256,9 @@ struct job_reads {
 
 int cluster_get(void *self, const struct resource *r, const char *ns, const char *name,
                 cJSON **ret_object, struct strbuf *reterr_text);
+/* The same for a config whose room the tick has claimed; cluster_get() claims it for copies. */
+int cluster_get_claimed(struct op_tick *t, const struct resource *r, const char *ns,
+                        const char *name, cJSON **ret_object, struct strbuf *reterr_text);
 /*
  * Read an object from the cache only, so it may be stale; the caller frees it. Returns 0, -ENOENT
  * or -ENOMEM. `self` is the tick, and `reterr_text` is not used.

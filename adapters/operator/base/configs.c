@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/manifest/salvage.h"
 #include "adapters/operator/base/tick.h"
 #include "sim/array.h"
 
@@ -19,6 +20,7 @@ struct config_memo {
     bool absent;
     bool is_shown_copy; /* its name ends in -primary, and the watch shows that it exists */
     uint32_t list; /* the last list that had it; see feed.list */
+    uint32_t size; /* in bytes, when it was read last */
     int64_t used_ms;
     struct config_facts facts;
 };
@@ -27,6 +29,11 @@ struct config_memo {
 #define MEMO_MS 3600000
 /* Each reader of a config also depends on this name in its namespace; see wake_all_readers(). */
 #define ANY_CONFIG ""
+
+bool is_config_resource(const struct resource *r)
+{
+    return r == &RESOURCE_CONFIGMAP || r == &RESOURCE_SECRET;
+}
 
 /* ---- the sorted table ---- */
 
@@ -242,10 +249,14 @@ static int read_config(struct op_tick *t, const struct feed *f, const char *ns, 
     const uint32_t *changes = &t->op->cluster.changes[feed_place(f, ns, name)];
     const uint32_t changes_before = *changes;
     cJSON *object = NULL;
-    const int code = cluster_get(t, f->resource, ns, name, &object, reterr_text);
+    const int code = cluster_get_claimed(t, f->resource, ns, name, &object, reterr_text);
     const char *version = json_str(json_get(object, "metadata"), "resourceVersion");
-    struct config_memo *m = *changes == changes_before ? memo_find(f, ns, name) : NULL;
+    struct config_memo *m = memo_find(f, ns, name);
 
+    if (m != NULL && code == 0)
+        m->size = (uint32_t)manifest_size(object);
+    if (*changes != changes_before)
+        m = NULL;
     if (code == 0)
         config_facts_of(object, f->resource == &RESOURCE_SECRET, deviates(&t->op->o, BINARY_DATA),
                         ret_facts);
@@ -292,10 +303,24 @@ bool cluster_lacks_copy(struct op_tick *t, const struct resource *r, const char 
     return code == -ENOENT;
 }
 
-int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
-                   struct config_facts *ret_facts, struct strbuf *reterr_text)
+/* Like read_config(), within the budget. `size` is that of the known version, or 0. */
+static int claim_and_read(struct op_tick *t, const struct feed *f, const char *ns, const char *name,
+                          size_t size, struct config_facts *ret_facts, struct strbuf *reterr_text)
 {
-    struct op_tick *t = self;
+    const bool has_claim = t->configs.bytes > 0;
+    int code;
+
+    budget_claim_checksum(t, size);
+    code = read_config(t, f, ns, name, ret_facts, reterr_text);
+    if (!has_claim)
+        budget_release_configs(t);
+    return code;
+}
+
+/* Find a config's checksums in its memo, or read them. */
+static int facts_of(struct op_tick *t, const struct resource *r, const char *ns, const char *name,
+                    struct config_facts *ret_facts, struct strbuf *reterr_text)
+{
     struct feed *f = feed_find(t->op, r, true, ns);
     const bool trusts_memo = f != NULL && !t->reads.past_caches && is_watched(f);
     struct config_memo *m = f ? memo_find(f, ns, name) : NULL;
@@ -317,5 +342,19 @@ int cluster_config(void *self, const struct resource *r, const char *ns, const c
         return -ENOENT;
     }
     m->absent = false;
-    return read_config(t, f, ns, name, ret_facts, reterr_text);
+    return claim_and_read(t, f, ns, name, m->version ? m->size : 0, ret_facts, reterr_text);
+}
+
+int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
+                   struct config_facts *ret_facts, struct strbuf *reterr_text)
+{
+    struct op_tick *t = self;
+    const size_t read_before = t->reads.count;
+    const int code = facts_of(t, r, ns, name, ret_facts, reterr_text);
+    const bool is_first_read = code == 0 && t->reads.count > read_before;
+    const struct feed *f = is_first_read ? feed_find(t->op, r, true, ns) : NULL;
+    const struct config_memo *m = f ? memo_find(f, ns, name) : NULL;
+
+    t->reads.config_bytes += m ? m->size : 0;
+    return code;
 }

@@ -208,7 +208,7 @@ static bool goes_with_a_primary(const cJSON *object)
 static int get(struct op_tick *t, const struct resource *r, const char *ns, const char *name,
                cJSON **ret_object, struct strbuf *reterr_text)
 {
-    bool config = r == &RESOURCE_CONFIGMAP || r == &RESOURCE_SECRET;
+    bool config = is_config_resource(r);
     struct feed *f = feed_find(t->op, r, config, config ? ns : NULL);
     const char *where = r->cluster_scoped ? "" : ns;
     bool none;
@@ -240,10 +240,9 @@ static int get(struct op_tick *t, const struct resource *r, const char *ns, cons
     return -ENOENT;
 }
 
-int cluster_get(void *self, const struct resource *r, const char *ns, const char *name,
-                cJSON **ret_object, struct strbuf *reterr_text)
+int cluster_get_claimed(struct op_tick *t, const struct resource *r, const char *ns,
+                        const char *name, cJSON **ret_object, struct strbuf *reterr_text)
 {
-    struct op_tick *t = self;
     int code = get(t, r, ns, name, ret_object, reterr_text);
 
     if (code == 0 && !canary_is_installed(t->canary) && goes_with_a_primary(*ret_object))
@@ -257,6 +256,14 @@ int cluster_get(void *self, const struct resource *r, const char *ns, const char
     if (t->reads.failed.len == 0)
         strbuf_adds(&t->reads.failed, strbuf_str(reterr_text));
     return -EIO;
+}
+
+int cluster_get(void *self, const struct resource *r, const char *ns, const char *name,
+                cJSON **ret_object, struct strbuf *reterr_text)
+{
+    if (is_config_resource(r))
+        budget_claim_copies(self);
+    return cluster_get_claimed(self, r, ns, name, ret_object, reterr_text);
 }
 
 int cluster_peek(void *self, const struct resource *r, const char *ns, const char *name,

@@ -8,6 +8,7 @@
 #include "adapters/base/held.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
+#include "adapters/flight/packed_release.h"
 #include "adapters/flight/pod_words.h"
 #include "adapters/flight/why.h"
 #include "adapters/operator/stored.h"
@@ -76,7 +77,25 @@ void explain_end(struct op_tick *t, const struct status *before)
 void explain_forget(struct job *j)
 {
     release_free(j->tell->release);
+    packed_release_free(j->tell->packed);
     j->tell->release = NULL;
+    j->tell->packed = NULL;
+}
+
+void explain_pack(struct job *j)
+{
+    if (j->tell->release && (j->tell->packed = release_pack(j->tell->release)) != nullptr)
+        j->tell->release = nullptr;
+}
+
+void explain_unpack(struct job *j)
+{
+    if (!j->tell->packed)
+        return;
+    j->tell->release = release_unpack(j->tell->packed);
+    if (!j->tell->release) /* a rollback is then explained from its later ticks */
+        packed_release_free(j->tell->packed);
+    j->tell->packed = nullptr;
 }
 
 static struct pod_total pods_of(const struct op_tick *t)

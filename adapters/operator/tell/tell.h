@@ -41,6 +41,7 @@ struct tell_op {
 
 struct tell_job {
     struct release *release; /* the answers of the rollout under way; see explain.c */
+    struct packed_release *packed; /* in its place, between the ticks of a large fleet */
     uint64_t release_key;    /* which spec that release has */
     uint32_t alerts_key;     /* a hash of the status and the target that the last alert was about */
     uint32_t alerts_sent;    /* a bit for each enum alert_id that was sent about them */
@@ -139,6 +140,9 @@ void explain_rollback(struct op_tick *t, const struct step *step, const struct w
 const char *command_sender(const struct op_tick *t, enum command command);
 void explain_end(struct op_tick *t, const struct status *before);
 void explain_forget(struct job *j);
+/* Pack the answers after a tick, and unpack them before the next. */
+void explain_pack(struct job *j);
+void explain_unpack(struct job *j);
 
 /* ---- the flight record: flight_record.c. These do nothing without a record. ---- */
 
