@@ -8,7 +8,7 @@ static bool only_bounds_judge(const struct row_reader *r, bool is_outside)
 {
     const struct judge_spec *judge = &r->metric->judge;
 
-    if (judge_compares(judge) || r->reads_primary)
+    if (judge_compares(judge) || judge->is_relative || r->reads_primary)
         return false;
     if (is_outside)
         return !r->has_traffic && !r->has_primary && !judge_asks_primary(judge);
