@@ -215,10 +215,10 @@ has 'lost: nginx.ingress.kubernetes.io/auth-url' err
 sed 's/rate([a-z_]*/rate(nginx_ingress_controller_requests/' routed.yaml >case.yaml
 run 1 convert "${gateway[@]}" case.yaml
 has 'case.yaml:23:9: lost: .spec.analysis.metrics[0]: success' err
-# where Argo gives the data time to come, a flawless version does not fail for an empty window
+# where Argo gives the data time to come, a flawless version does not fail for an empty window, even if no first value is awaited
 rollbacks() { # EDIT SCRAPE: how many flawless versions the converted Canary rolls back
     sed "s/interval: 1m/interval: 15s/; /failureLimit/d; $1" plain.yaml | "$program" convert - >waits.yaml 2>err
-    "$program" sweep waits.yaml --rps 50 --error-rate 0 --scrape "$2" --runs 200 | awk '$1 == 50 { print $4 }'
+    "$program" sweep waits.yaml --rps 50 --error-rate 0 --scrape "$2" --runs 200 --comply counted-requests | awk '$1 == 50 { print $4 }'
 }
 [ "$(rollbacks 's/Condition: /&len(result) > 0 \&\& /' 30s)" != 0% ] || fail 'this case cannot show an empty window'
 for waits in 's/startingStep: 1/startingStep: 2/' 's/^\( *\)interval: .*/&\n\1initialDelay: 30s/' \

@@ -107,9 +107,9 @@ default curve plain.db
 default timeline both.db
 default curve both.db --sweep 1
 default fan run.db --picture fan
-# two rollouts, one promoted after eight minutes, one rolled back after nine
-same 'fan of rollouts' "$(grep -v '^#' kept/fan1.dat | awk '{ last[$1] = $0 } END { print last[0]; print last[180]; print last[540] }')" \
-    "$(printf '%s\n' '0 0 0 0 0 0' '180 30 30 30 30 30' '540 0 0 0 100 100')"
+# two rollouts, one promoted and one rolled back, both after eight minutes
+same 'fan of rollouts' "$(grep -v '^#' kept/fan1.dat | awk '{ last[$1] = $0 } END { print last[0]; print last[180]; print last[480] }')" \
+    "$(printf '%s\n' '0 0 0 0 0 0' '180 30 30 30 30 30' '480 0 0 0 100 100')"
 
 # ---- all kinds of files ----
 for picture in curve heatmap pareto fan; do

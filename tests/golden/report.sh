@@ -13,7 +13,7 @@ for kind in png svg pdf; do # in containers and cron no locale is set
     [ -s out ] && { fail "$kind: gnuplot said:"; cat out; }
 done
 [ "$(head -c 8 bad.png | od -An -tx1 | tr -d ' \n')" = 89504e470d0a1a0a ] || fail "bad.png is no PNG"
-grep -q 'rolled back after 9m' bad.svg || fail "bad.svg does not say how it ended"
+grep -q 'rolled back after 8m' bad.svg || fail "bad.svg does not say how it ended"
 grep -q 'request-success-rate' bad.svg || fail "bad.svg does not name the metric"
 [ "$(head -c 5 bad.pdf)" = %PDF- ] || fail "bad.pdf is no PDF"
 "$coalmine" report run.db -o first.svg 2>err || fail "first run: exit $?"

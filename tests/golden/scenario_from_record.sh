@@ -47,7 +47,7 @@ grep -q edit "$work/first.yaml" && fail "another process is taken for an edit"
 # A policy that would have promoted it is told as a flip, and fails the build that asks for that.
 replay() { "$coalmine" replay "$work/night.db" --quiet --set 'analysis.metrics[0].thresholdRange.min=40' --assume-last "$@" >"$work/flips"; }
 replay || fail "a flip is no failure unless somebody says so"
-grep -q '^test/podinfo: 1 of 1 release would have ended differently' "$work/flips" && grep -q 'rolled back at 00:01:40 → promoted at' "$work/flips" ||
+grep -q '^test/podinfo: 1 of 1 release would have ended differently' "$work/flips" && grep -q 'rolled back at 00:01:30 → promoted at' "$work/flips" ||
     fail "the flip is not told: $(cat "$work/flips")"
 replay --fail-on flip
 [ $? -eq 1 ] || fail "--fail-on flip"
@@ -59,7 +59,7 @@ replay --fail-on flip
 # A forecast knows earlier releases alone: the first has none, the bad fourth is a surprise, then one in four and in five was bad.
 "${BUILD:-build}/tests/test_flight" --write "$work/week.db" 5 >/dev/null || exit 1
 forecast() { "$coalmine" replay "$work/week.db" --forecast --rps 1000 -o json "${@:2}" | jq -se "$1" >/dev/null || fail "--forecast: not $1"; }
-forecast '.[:6] | map(.rollbackChance) == [null, 0, 0, 0, 0.25, 0.2] and map(.forecastSeconds) == [50, 50, 50, 40, 50, 50]'
+forecast '.[:6] | map(.rollbackChance) == [null, 0, 0, 0, 0.25, 0.2] and map(.forecastSeconds) == [50, 50, 50, 30, 50, 50]'
 forecast '.[6].sweep | .of == 5 and .right == 4 and .rollbacks == 1 and .expectedRollbacks == 0.45'
 forecast 'length == 2 and .[0].rollbackChance == 0.2' --since 2026-01-01T00:10:30Z
 "$coalmine" replay "$work/week.db" --forecast --set analysis.threshold=3 2>/dev/null
@@ -93,7 +93,7 @@ Y
 # A picture of the night is that of the same rollout, and a page says how it ended.
 if command -v gnuplot >/dev/null; then
     "$coalmine" report "$work/night.db" -o "$work/night.svg" || fail "picture: exit $?"
-    grep -q 'test/podinfo: ' "$work/night.svg" && grep -q 'rolled back after 40s' "$work/night.svg" || fail "the picture does not say what it shows"
+    grep -q 'test/podinfo: ' "$work/night.svg" && grep -q 'rolled back after 30s' "$work/night.svg" || fail "the picture does not say what it shows"
     "$coalmine" report "$work/stored.db" --at 2026-12-18T19:02:30Z -o "$work/night.html" || fail "page: exit $?"
     grep -q 'promoted' "$work/night.html" || fail "the page does not say how the release ended"
 fi

@@ -27,7 +27,7 @@ first_call() { # FIELDS ANSWER: whether it passed, and its milliseconds
 
 test_an_answer_after_the_timeout_fails() {
     equals "$(first_call 'timeout: 30s' '{takes: 40s}')" '0|30000'
-    says 'Failed at 3m'
+    says 'Failed at 2m30s'
     says 'giving up after 1 attempt(s): Post "http://tester/": context deadline exceeded'
     equals "$(first_call '' '{takes: 11s}')" '0|10000'
     equals "$(first_call '' '{status: 403, takes: 11s}')" '0|10000'
@@ -55,7 +55,7 @@ test_without_a_timeout_a_silent_webhook_blocks_the_release() {
 
 test_a_failed_webhook_is_a_failed_check() {
     scenario 'type: pre-rollout' 500
-    equals "$(query 'SELECT checks, failed_checks, detected_s, reacted_s FROM summary')" '0|2|60.0|120.0'
+    equals "$(query 'SELECT checks, failed_checks, detected_s, reacted_s FROM summary')" '0|2|60.0|60.0'
     says '2 checks, 2 failed'
     scenario 'type: rollout' '[200, 500]'
     equals "$(query 'SELECT at_s, metric, hook, weight, verdict FROM failed_checks')" $'180.0||tests|50|fail\n240.0||tests|50|fail'

@@ -49,7 +49,7 @@ for fault in 'px wide on a screen' 'does not load' 'has no words' 'asks for http
     [[ $seen == *"$fault"* ]] || fail "the checker does not see: $fault"
 done
 
-perl tests/web/look.pl --text 'v2<i> was caught and rolled back after 8m, at 30% of the traffic' \
+perl tests/web/look.pl --text 'v2<i> was caught and rolled back after 7m, at 30% of the traffic' \
     --text '<script>document.title = "taken"</script> & "it'"'"'s" {{main}} </title>' \
     --text '<img src=x onerror=alert(1)> fell to 97.00 where at least 99 is required' \
     --text '</td></table><h1>gone</h1> a-word-of' --text '"><svg onload=alert(2)>' "$work/hostile.html" || fail "hostile: exit $?"

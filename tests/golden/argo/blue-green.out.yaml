@@ -14,7 +14,6 @@ kind: Canary
 metadata:
   annotations:
     coalmine.dev/observe-only: queue-length
-    coalmine.dev/rollback: at-once
     coalmine.dev/step-lengths: promotion=manual
     coalmine.dev/watch: 5m
     coalmine.dev/weight-by: pods

@@ -3,7 +3,6 @@ apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata:
   annotations:
-    coalmine.dev/rollback: at-once
     coalmine.dev/step-lengths: 5=manual, 25=3m
   name: pay-rollout
   namespace: prod

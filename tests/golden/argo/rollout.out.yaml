@@ -21,7 +21,6 @@ apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata:
   annotations:
-    coalmine.dev/rollback: at-once
     coalmine.dev/step-lengths: 10=5m, 50=10m
   name: shop
   namespace: prod
