@@ -9,7 +9,16 @@ interface End {
   late?: boolean;
 }
 interface Decided {
-  releases: { id: string; was: string; would: string; undecided: string | null; notComparable?: string; group?: string; recorded: End; changed: End }[];
+  releases: {
+    id: string;
+    was: string;
+    would: string;
+    undecided: string | null;
+    notComparable?: string;
+    group?: string;
+    recorded: End;
+    changed: End;
+  }[];
 }
 
 /** How the time of the changed ending differs from the recorded one. */
