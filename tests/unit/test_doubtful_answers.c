@@ -51,7 +51,7 @@ static void release_with(const char *type)
     opworld_run_for(&w, 40000);
     until_ms = w.start_ms + w.now_ms;
     opworld_set_image(&w, "podinfo", "podinfo:2");
-    opworld_run_for(&w, 240000);
+    opworld_run_for(&w, 300000); /* a minute for the first value comes before the deadline */
 }
 
 static void end(void)
