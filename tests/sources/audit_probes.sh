@@ -95,7 +95,7 @@ test_selecting_one_of_two_scrapes_ends_the_warning() {
 test_one_address_that_is_scraped_for_each_container_counts_once() {
     probe=null init 1 containers
     audit
-    has '.flaw | test("counts each request twice")'
+    has '.modelled | any(test("its pods are scraped twice"))'
     has '.history | .requests / .secondsWithData - 2 | fabs < 0.05'
 }
 test_the_mean_of_two_scrapes_keeps_its_halves_of_failures() {

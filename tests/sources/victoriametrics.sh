@@ -13,7 +13,7 @@ for pod in a b; do
     done
 done >"$dir/points"
 curl -fs --data-binary @"$dir/points" "$address/api/v1/import/prometheus"
-until_true sh -c "curl -fs '$address/api/v1/query?query=errors_total' | grep -q pod"
+until_true sh -c "curl -fs '$address/api/v1/query?query=errors_total' | grep -q 'pod.*pod'"
 
 template 'type: prometheus' 'sum(rate(errors_total[1m]))'
 expect 'a sum is one series' 1 10
