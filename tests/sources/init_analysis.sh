@@ -21,7 +21,7 @@ series() {
     }'
 }
 {
-    series tiny 0.05 26 && series small 0.5 26 && series medium 5 26 && series busy 50 26 && series young 0.5 1 && series scaled 1.8 13
+    series tiny 0.05 26 && series quiet 0.2 26 && series small 0.5 26 && series medium 5 26 && series busy 50 26 && series young 0.5 1 && series scaled 1.8 13
     COUNTER=nginx_ingress_controller_requests series site 3 1 'namespace="shop",ingress="site"'
     echo '# EOF'
 } >"$dir/history"
@@ -54,7 +54,7 @@ for way in '' --in-place; do
         rps=${service#*:}
         init "${service%:*}" ${way:+"$way"}
         says 'req/s;' && says 'quick-revert: 24h'
-        [ "$(grep -c 'success-rate: threshold gather=100' "$dir/canary.yaml")" = "$([ "$rps" = 0.5 ] && echo 1 || echo 0)" ] || fail "$name $way: only the small service needs gather"
+        ! grep -q gather= "$dir/canary.yaml" || fail "$name $way: the default verdict meets the objective"
         sweeps "$rps" 0.001 ".stopped <= 0.02 and .minutes <= 30 and (.minutes - $(usual_minutes) | fabs) <= 2"
         sweeps "$rps" 0.05 '.stopped >= 0.95'
         "$coalmine" audit "$dir/canary.yaml" "$dir/app.yaml" --prometheus "$address" --history "$dir/$name$way.db" --since 1d "${until[@]}" --runs 500 \
@@ -63,8 +63,7 @@ for way in '' --in-place; do
 done
 sweeps 50 0.001 '.minutes <= 5' # a busy service is not slowed
 
-# With an autoscaler from 1 to 40 pods, the first step may get a tenth of 1.8 requests a second. Its 100 requests then take
-# over nine minutes, and max-wait is at least four times that.
+# With an autoscaler from 1 to 40 pods, the first step may get only a tenth of 1.8 requests a second, and it stays.
 scaler() { # MINIMUM
     echo "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: scaled, namespace: shop},
       spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: scaled}, minReplicas: $1, maxReplicas: 40}}"
@@ -73,15 +72,15 @@ scaler 1 >"$dir/scaler.yaml"
 for way in '' --in-place; do
     init scaled "$dir/scaler.yaml" ${way:+"$way"}
     says 'stepWeights: [10, 25, 50]'
-    grep -qE 'max-wait=([4-9][0-9]m|[0-9]+h)' "$dir/canary.yaml" || fail "$name $way: $(grep max-wait "$dir/canary.yaml")"
     { echo --- && scaler 10; } >>"$dir/app.yaml"
     sweeps 1.8 0 '.stopped <= 0.02'
 done
 
-# A quiet hour takes longer, and is no likelier to be wrong.
-init small
-sweeps 0.2 0.001 '.stopped <= 0.02 and .minutes > 30'
-sweeps 0.2 0.05 '.stopped >= 0.95'
+# With gather, a quiet hour takes longer, and is no likelier to be wrong.
+init quiet
+says 'gather='
+sweeps 0.1 0.001 '.stopped <= 0.02 and .minutes > 30'
+sweeps 0.1 0.05 '.stopped >= 0.95'
 
 # No release of half an hour can meet the budget. What it says of the errors that get through is true.
 init tiny

@@ -90,10 +90,10 @@ test_office_hours_get_the_canary_of_their_days() {
     says 'stepWeights: [10, 25, 50]'
     says 'coalmine promote shop/office'
     does_not_say 'coalmine.dev/window'
-    # 100 requests at each of 20, 33 and 50 % of 0.05 a second
-    says 'At night    a release takes about 6h'
-    says 'Weekend     a release takes about 6h'
-    sweeps '.rollback.p <= 0.02 and (.durationSeconds.median / 3600 | round) == 6' --rps 0.05 --error-rate 0.001
+    # 300 requests at 50% of 0.05 a second
+    says 'At night    a release takes about 3h'
+    says 'Weekend     a release takes about 3h'
+    sweeps '.rollback.p <= 0.02 and (.durationSeconds.median / 3600 | round) == 3' --rps 0.05 --error-rate 0.001
     exits 0 "$coalmine" prove canary.yaml app.yaml --max-weight 50 --mishaps 0
     says 'manual commands, a second deploy, a quick revert'
 }

@@ -94,7 +94,6 @@ minutes() { # SED-PATTERN of the summary, whose group is a time such as 3h26m
 test_the_bound_is_twice_the_mean_and_at_least_10_ms_more() {
     init pay pods
     equals "$(bound_of request-duration) $(bound_of request-mean-duration)" '1000 450'
-    says 'coalmine.dev/judge.request-mean-duration: threshold gather=100'
     says 'coalmine.dev/warm-up: 1m '
     exits 0 "$coalmine" metric request-mean-duration --canary canary.yaml "${server_options[@]}"
     grep -qE 'duration +(205\.99|206)' "$out"
@@ -180,7 +179,7 @@ test_every_command_takes_the_measured_mean() {
 }
 
 # The share of the good releases of `exports` that a bound on the mean stops, counted request by request and without Coalmine.
-# Each step gathers whole minutes until it has 100 requests, and the third failed check rolls back.
+# Each check reads one minute with plain bounds, and the third failed check rolls back.
 lost_by_each_request() { # BOUND
     awk -v bound="$1" 'BEGIN {
         srand(1)
@@ -188,10 +187,11 @@ lost_by_each_request() { # BOUND
         for (run = 0; run < 2000; run++) {
             request = int(400 * rand())
             failures = 0
-            for (step = 1; step <= 3 && failures < 3; ms / n > bound ? failures++ : step++)
-                for (n = ms = 0; n < 100;)
-                    for (last = request + 160; request < last; request++)
-                        if (rand() < weights[step]) { n++; ms += request % 400 ? 5 : 29000 }
+            for (step = 1; step <= 3 && failures < 3; ms / n > bound ? failures++ : step++) {
+                n = ms = 0
+                for (last = request + 160; request < last; request++)
+                    if (rand() < weights[step]) { n++; ms += request % 400 ? 5 : 29000 }
+            }
             lost += failures == 3
         }
         print lost / run
@@ -202,9 +202,10 @@ test_rare_slow_requests_raise_the_bound() {
     init exports router
     [ "$(bound_of request-mean-duration)" -ge 370 ] # 29 s in 100 requests
     audits '.falseRollbacks.p <= 0.01' "${server_options[@]}" --since 1d "${until[@]}" --runs 1000
-    sed -i "s/{max: $(bound_of request-mean-duration)}/{max: 180}/" canary.yaml
-    # This bound is twice the usual mean. It stops 14% of the good releases, and the objective is 1%.
-    audits ".falseRollbacks.p / $(lost_by_each_request 180) - 1 | fabs < 0.4" --history history.db --runs 20000
+    sed -i "s/{max: $(bound_of request-mean-duration)}/{max: 180}/; /warm-up/d; s/ gather=[0-9]* max-wait=[0-9a-z]*//" canary.yaml
+    # This bound is twice the usual mean, and stops far more good releases than the objective of 1%.
+    audits '.falseRollbacks.p > 0.02' --history history.db --runs 2000
+    audits ".falseRollbacks.p / $(lost_by_each_request 180) - 1 | fabs < 0.4" --history history.db --runs 20000 --comply counted-requests
 }
 
 test_recurring_slow_periods_raise_the_bound_and_an_incident_does_not() {

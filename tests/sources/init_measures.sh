@@ -135,10 +135,11 @@ test_a_canary_from_flagger_gets_no_number_of_pods_and_no_forecast() {
     equals "$(grep -cE '^  (mode|stops|duration) ' "$err")" 0
     sed -i 's/interval: 1m/interval: 10s/' deploy/canary.yaml
     init 0 routes
-    does_not_say 'gather=' # nor a metric whose windows would overlap without it
-    does_not_say request-mean-duration
-    init 1 routes --queries
-    says 'before its pods are scraped'
+    does_not_say 'gather='
+    says request-mean-duration # a request counts in only one failed check, although the windows overlap
+    init 0 routes --queries
+    does_not_say 'gather='
+    does_not_say mean-duration # its bound would be fitted to other steps
     says 'Run `coalmine test`'
 }
 test_a_lower_percentile_is_looser() {
