@@ -22,7 +22,7 @@ service() {
     }'
 }
 {
-    service busy 100 && service modest 10 && service small 0.5 && service quiet 0.1
+    service busy 100 && service modest 10 && service slow 2.5 && service small 0.5 && service quiet 0.1
     service office 'hour >= 6 && hour < 20 ? 100 : 0.05'
     service seldom 100 30
     echo '# EOF'
@@ -45,7 +45,7 @@ with_gather() { sed 's/threshold disaster/threshold gather=100 max-wait=10m disa
 
 test_a_service_that_is_not_quiet_keeps_the_default_and_sweep_confirms_the_summary() {
     local name rps percent minutes
-    for pair in busy:100 modest:10 small:0.5; do
+    for pair in busy:100 modest:10 slow:2.5 small:0.5; do
         name=${pair%:*} rps=${pair#*:}
         init "$name"
         ! gathers || fail "$name gathers"
@@ -57,6 +57,19 @@ test_a_service_that_is_not_quiet_keeps_the_default_and_sweep_confirms_the_summar
         sweeps '.rollback.p < 0.95' --rps "$rps" --errors "$((percent - 1)).1%"
         sweeps ".rollback.p <= 0.02 and .durationSeconds.median == 60 * $minutes" --rps "$rps" --errors 0.1%
         exits 0 "$coalmine" check --fail-on warning canary.yaml --rps "$rps"
+    done
+}
+
+test_the_last_step_is_longer_only_where_that_brings_requests() {
+    init slow
+    says 'step-lengths: 50=4m'
+    sweeps '.rollback.p >= 0.95' --rps 2.5 --errors 2.5%
+    cp canary.yaml first.yaml
+    init slow first.yaml
+    cmp first.yaml canary.yaml
+    for name in busy small; do
+        init $name
+        does_not_say step-lengths
     done
 }
 

@@ -26,6 +26,11 @@ int32_t app_promotion_step(const struct app *app);
 /* The progress deadline of the new Canary. */
 ms_t forecast_deadline_ms(const struct app *app);
 
+/*
+ * Count the checks of the last step. Without `gather`, a few more are added if they give a service
+ * with modest traffic enough requests to tell 2% of errors from 1%.
+ */
+size_t forecast_last_checks(const struct app *app, const struct analysis *a);
 /* Estimate when a version has had its `gather` requests, if the service gets `rps` a second. */
 ms_t forecast_gather_ms(const struct app *app, const struct analysis *a, double rps);
 /* Return the length of a healthy release in which no check waits and pods start at once. */

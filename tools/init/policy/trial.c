@@ -33,7 +33,8 @@ static cJSON *analysis_of_trial(const struct trial *t)
 static cJSON *annotations_of_trial(const struct trial *t)
 {
     const struct analysis *a = t->analysis;
-    const ms_t length_ms = (ms_t)t->checks * t->interval_ms;
+    const int32_t last = t->shares[t->checks - 1];
+    ms_t length_ms = 0;
     cJSON *annotations = build_object(NULL);
     struct strbuf judge = STRBUF_INIT;
 
@@ -45,9 +46,11 @@ static cJSON *annotations_of_trial(const struct trial *t)
         strbuf_addf(&judge, " disaster=%d", a->disaster);
     build_set(annotations, JUDGE_ANNOTATIONS ".request-success-rate", build_str(strbuf_str(&judge)));
     strbuf_release(&judge);
-    if (t->shares[0] == t->shares[t->checks - 1])
+    for (size_t n = 0; n < t->checks; n++)
+        length_ms += t->shares[n] == last ? t->interval_ms : 0;
+    if (length_ms > t->interval_ms)
         build_set(annotations, "coalmine.dev/step-lengths",
-                  build_strf("%d=%s", (int)t->shares[0], duration_text(length_ms).text));
+                  build_strf("%d=%s", (int)last, duration_text(length_ms).text));
     return annotations;
 }
 
