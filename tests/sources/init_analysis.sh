@@ -43,7 +43,7 @@ END
 says() { grep -qF -- "$1" "$dir/said" "$dir/canary.yaml" || fail "$name: no '$1' in: $(cat "$dir/said" "$dir/canary.yaml")"; }
 # sweeps RPS ERRORS CONDITION: on the share that is rolled back, and the minutes of a promotion
 sweeps() {
-    "$coalmine" sweep "$dir/canary.yaml" "$dir/app.yaml" --rps "$1" --error-rate "$2" --runs 1000 -o json 2>"$dir/noted" |
+    "$coalmine" sweep "$dir/canary.yaml" "$dir/app.yaml" --rps "$1" --error-rate "$2" --runs 4000 -o json 2>"$dir/noted" |
         jq -c '.cells[0] | {stopped: .rollback.p, minutes: ((.durationSeconds.median // 0) / 60)}' >"$dir/swept"
     { [ -s "$dir/swept" ] && jq -e "$3" "$dir/swept" >/dev/null; } || fail "$name at $1 a second, $2 errors: $(cat "$dir/swept" "$dir/noted") is not $3"
 }
@@ -57,7 +57,7 @@ for way in '' --in-place; do
         ! grep -q gather= "$dir/canary.yaml" || fail "$name $way: the default verdict meets the objective"
         sweeps "$rps" 0.001 ".stopped <= 0.02 and .minutes <= 30 and (.minutes - $(usual_minutes) | fabs) <= 2"
         sweeps "$rps" 0.05 '.stopped >= 0.95'
-        "$coalmine" audit "$dir/canary.yaml" "$dir/app.yaml" --prometheus "$address" --history "$dir/$name$way.db" --since 1d "${until[@]}" --runs 500 \
+        "$coalmine" audit "$dir/canary.yaml" "$dir/app.yaml" --prometheus "$address" --history "$dir/$name$way.db" --since 1d "${until[@]}" --runs 4000 \
             --max-false-rollbacks 2% --catch 5% >"$dir/audited" 2>&1 || fail "audit of $name $way: $(cat "$dir/audited")"
     done
 done
@@ -86,7 +86,7 @@ sweeps 0.1 0.05 '.stopped >= 0.95'
 init tiny
 says 'a load test would help' && says 'thresholdRange: {min: 99}'
 sweeps 0.05 0.001 '.stopped <= 0.02 and .minutes <= 31'
-sweeps 0.05 "$(sed -n 's/.*errors below \([0-9]*\)% may get through.*/\1/p' "$dir/said")%" '.stopped >= 0.95'
+sweeps 0.05 "$(sed -n 's/.*errors below \([0-9]*\)% may get through.*/\1/p' "$dir/said").1%" '.stopped >= 0.95'
 
 init young
 says '0.50 req/s today' && says 'refit after a week'

@@ -70,7 +70,9 @@ double forecast_stopped_after_warm_up(const struct app *app, const struct analys
 double forecast_within(uint64_t requests, int percent, double bad);
 /* The share of a first verdict's requests that come from users. The others may be probes. */
 double forecast_users(const struct app *app, const struct analysis *a, double rps);
-/* Estimate the smallest number of requests that a verdict is based on. */
+/* Estimate the requests behind the verdict of a check, counted from 0, and the fewest of any. */
+uint64_t forecast_requests_at(const struct app *app, const struct analysis *a, size_t check,
+                              double rps);
 uint64_t forecast_requests(const struct app *app, const struct analysis *a);
 
 /*
