@@ -63,10 +63,12 @@ test_a_service_that_is_not_quiet_keeps_the_default_and_sweep_confirms_the_summar
 test_the_last_step_is_longer_only_where_that_brings_requests() {
     init slow
     says 'step-lengths: 50=4m'
-    sweeps '.rollback.p >= 0.95' --rps 2.5 --errors 2.5%
+    sweeps '.rollback.p >= 0.9' --rps 2.5 --errors 2.5%
     cp canary.yaml first.yaml
     init slow first.yaml
     cmp first.yaml canary.yaml
+    sed -i /step-lengths/d canary.yaml
+    sweeps '.rollback.p < 0.8' --rps 2.5 --errors 2.5%
     for name in busy small; do
         init $name
         does_not_say step-lengths

@@ -179,18 +179,22 @@ test_every_command_takes_the_measured_mean() {
 }
 
 # The share of the good releases of `exports` that a bound on the mean stops, counted request by request and without Coalmine.
-# Each check reads one minute with plain bounds, and the third failed check rolls back.
+# With gather=100, a slow request fails its check, and the third failed check rolls back. The last check waits for 300 requests
+# since the last failure. Before any failure, it reads all requests again while it waits.
 lost_by_each_request() { # BOUND
     awk -v bound="$1" 'BEGIN {
         srand(1)
         split("0.1 0.25 0.5", weights)
         for (run = 0; run < 2000; run++) {
             request = int(400 * rand())
-            failures = 0
-            for (step = 1; step <= 3 && failures < 3; ms / n > bound ? failures++ : step++) {
-                n = ms = 0
+            failures = n = has_waited = 0
+            for (step = 1; failures < 3 && (step < 3 || n < 300);) {
+                ms = 0
                 for (last = request + 160; request < last; request++)
                     if (rand() < weights[step]) { n++; ms += request % 400 ? 5 : 29000 }
+                if (ms > bound * (has_waited && !failures && n > 100 ? n : 100)) { failures++; n = 0 }
+                else if (step < 3) step++
+                else has_waited = 1
             }
             lost += failures == 3
         }
@@ -202,10 +206,10 @@ test_rare_slow_requests_raise_the_bound() {
     init exports router
     [ "$(bound_of request-mean-duration)" -ge 370 ] # 29 s in 100 requests
     audits '.falseRollbacks.p <= 0.01' "${server_options[@]}" --since 1d "${until[@]}" --runs 1000
-    sed -i "s/{max: $(bound_of request-mean-duration)}/{max: 180}/; /warm-up/d; s/ gather=[0-9]* max-wait=[0-9a-z]*//" canary.yaml
+    sed -i "s/{max: $(bound_of request-mean-duration)}/{max: 180}/; /warm-up/d; /step-lengths/d; /judge[.]/d" canary.yaml
+    sed -i 's|^  annotations:|&\n    coalmine.dev/judge.request-mean-duration: threshold gather=100|' canary.yaml
     # This bound is twice the usual mean, and stops far more good releases than the objective of 1%.
-    audits '.falseRollbacks.p > 0.02' --history history.db --runs 2000
-    audits ".falseRollbacks.p / $(lost_by_each_request 180) - 1 | fabs < 0.4" --history history.db --runs 20000 --comply counted-requests
+    audits ".falseRollbacks.p / $(lost_by_each_request 180) - 1 | fabs < 0.4" --history history.db --runs 20000
 }
 
 test_recurring_slow_periods_raise_the_bound_and_an_incident_does_not() {

@@ -156,7 +156,7 @@ test_one_quiet_route_gets_its_own_steps() {
     sed -i 's|ports:|readinessProbe: {httpGet: {path: /, port: http}}, &|' deploy/app.yaml
     init 0 quiet
     says '0.30 req/s'
-    says 'stepWeights: [50]'
+    says 'stepWeights: [25, 50]'
     grep 'max-wait=2h' "$out"
     does_not_say 'probes count'
 }
