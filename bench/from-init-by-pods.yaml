@@ -1,4 +1,4 @@
-# A Canary with replica-based steps, as `coalmine init --prometheus URL` writes it for four pods.
+# A Canary with replica-based steps, as `coalmine init --prometheus URL` writes it for four pods and quiet nights.
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata:

@@ -1,4 +1,4 @@
-# A Canary as `coalmine init --prometheus URL` writes it for 8 requests a second.
+# A Canary with `gather`, as `coalmine init --prometheus URL` writes it for a service with quiet nights.
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata:
