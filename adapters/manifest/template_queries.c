@@ -62,8 +62,9 @@ const struct template_query *template_queries_from_json(struct arena *arena, con
     const struct template_query *all = nullptr;
 
     for (const cJSON *t = cJSON_IsArray(list) ? list->child : nullptr; t; t = t->next)
-        all = prepend(arena, (struct template_query){json_text(t, "namespace"), json_text(t, "name"),
-                                                     json_str(t, "promql"), all});
+        all = prepend(arena,
+                      (struct template_query){json_text(t, "namespace"), json_text(t, "name"),
+                                              json_str(t, "promql"), all});
     return all;
 }
 

@@ -1,4 +1,4 @@
-/* Any text as a MetricTemplate's query: it has a count or a reason, and a count is a valid query. */
+/* Any text as a template's query: it has a count or a reason, and a count is a valid query. */
 #include <assert.h>
 #include <stdint.h>
 

@@ -3,7 +3,8 @@
  *
  * An application counts the kubelet's probes as requests, and they succeed while its users fail. So
  * they are left out once other requests suffice for a verdict. Where those are few, or have
- * stopped, probes are the only sign of life, and count. The operator, `metric` and `audit` ask here.
+ * stopped, probes are the only sign of life, and count.
+ * The operator, `metric` and `audit` all ask here.
  */
 #ifndef COALMINE_METRICS_PROBE_FILTER_H
 #define COALMINE_METRICS_PROBE_FILTER_H

@@ -33,7 +33,8 @@ static const char *choose_label(struct op_tick *t, const struct measure *m)
         .model = m->model,
         .primary_hash = t->spec->in_place ? in_place_hash(t, false) : nullptr,
         .asks_canary = !awaits_traffic,
-        .asks_primary = awaits_traffic || (pace_has_weights(t->spec) && t->job->rollout->canary > 0),
+        .asks_primary =
+            awaits_traffic || (pace_has_weights(t->spec) && t->job->rollout->canary > 0),
         .count = count,
         .ctx = &c};
 

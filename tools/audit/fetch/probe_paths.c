@@ -1,4 +1,4 @@
-/* A history has the requests that the operator would judge, so it may lack probes (probe_filter.h). */
+/* Leaves probes out of a history where the operator would leave them out (probe_filter.h). */
 #include <errno.h>
 
 #include "adapters/base/json_build.h"
@@ -22,7 +22,7 @@ static int find_label(struct fetching *f, const char *selector, const char **ret
     return rc;
 }
 
-/* One history cannot switch with the traffic, so it follows what holds at least half of the time. */
+/* One history cannot switch with the traffic, so it follows what holds half of the time. */
 static int usually_suffice(struct fetching *f, const char *others, bool *ret_suffice)
 {
     const char *query = arena_printf(f->arena, "max(sum by (le) (increase(%s[%llds])))", others,

@@ -12,7 +12,8 @@
 
 void cross_read_count(const struct canary_view *v, const struct metric_spec *m, struct ref *r)
 {
-    const bool runs_only_template = metric_checks(m) == (METRIC_CHECKS_KNOWN | 1u << METRIC_TEMPLATE);
+    const bool runs_only_template =
+        metric_checks(m) == (METRIC_CHECKS_KNOWN | 1u << METRIC_TEMPLATE);
 
     r->needs_count =
         runs_only_template && !m->judge_requests && (judge_inputs(&m->judge) & INPUT_REQUESTS) != 0;
