@@ -251,7 +251,8 @@ const struct metric_spec *metrics_find_removed(const struct whatif_setup *before
 
 bool metrics_drop_gather(const struct metric_spec *was, const struct metric_spec *is)
 {
-    return judge_gathers(&was->judge) && is && judge_counts(&is->judge) && !judge_gathers(&is->judge);
+    return judge_gathers(&was->judge) && is && judge_counts(&is->judge) &&
+           !judge_gathers(&is->judge);
 }
 
 bool metrics_replace_gather(const struct whatif_setup *before, const struct whatif_setup *after)

@@ -69,13 +69,14 @@ static double canary_rps(const struct fitting *f, int32_t weight)
            m->arrivals.load_rps;
 }
 
-/* Count the requests that the new version gets in `length_s`, of which its last step has the rest. */
+/* Count the requests that the new version gets in `length_s`, if it stays at its last step. */
 static double requests_within(const struct fitting *f, double length_s)
 {
     const double interval_s = (double)f->spec->analysis.interval_ms / 1000;
     double requests = 0;
 
-    for (int32_t weight = pace_next_weight(f->spec, 0);; weight = pace_next_weight(f->spec, weight)) {
+    for (int32_t weight = 0;;) {
+        weight = pace_next_weight(f->spec, weight);
         const int32_t checks = pace_step_checks(f->spec, weight);
 
         if (counted_is_last(f->spec, weight, checks, false) || checks * interval_s >= length_s)

@@ -16,7 +16,7 @@ static void add_document(struct manifests *files, struct document doc, const cha
         files->count++;
 }
 
-/* Collect the objects that `init` writes, and the user's objects on which the Canary's pods depend. */
+/* Collect the objects that `init` writes, and the user's objects on which the pods depend. */
 static struct manifests files_of(const struct app *app, struct arena *arena)
 {
     const struct object *own[] = {app->deployment, app->autoscaler, app->service};

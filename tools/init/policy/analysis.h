@@ -10,7 +10,7 @@ struct app;
 
 /* Set app->analysis, and the bound of request-duration, once the metrics are known. */
 void analysis_choose(struct app *app);
-/* Append the words of coalmine.dev/judge for `gather`, each after a blank, if the analysis has it. */
+/* Append the words of coalmine.dev/judge for `gather`, if any, each after a blank. */
 void analysis_add_gather(const struct analysis *a, struct strbuf *out);
 /* Return the start of a summary's row. A first Canary's labels have a capital, as in `status`. */
 const char *summary_label(const struct app *app, const char *label);

@@ -18,8 +18,8 @@ static cJSON *metric_of_trial(const struct trial *t, const char *name, const cha
 static cJSON *analysis_of_trial(const struct trial *t)
 {
     cJSON *weights = build_list(NULL);
-    cJSON *metrics =
-        build_list(metric_of_trial(t, "request-success-rate", "min", t->analysis->success_min), NULL);
+    cJSON *metrics = build_list(
+        metric_of_trial(t, "request-success-rate", "min", t->analysis->success_min), NULL);
 
     if (t->has_latency)
         build_append(metrics, metric_of_trial(t, "request-duration", "max", (int)MINUTE_MS));
