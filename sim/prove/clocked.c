@@ -63,7 +63,7 @@ static ms_t late_start_ms(const struct graph *g)
     return least(graph_longest_delay(g).hooks_ms, g->spec->analysis.interval_ms);
 }
 
-/* Slow webhooks and pods put the ticks of a wait off their beat, so that one just misses its limit. */
+/* Slow webhooks and pods put the ticks off their beat, so that one just misses a wait's limit. */
 static ms_t off_beat_ms(const struct graph *g)
 {
     const struct spec *s = g->spec;
@@ -141,7 +141,7 @@ struct clocked_wait clocked_without_result(const struct graph *g)
     const ms_t renewed_ms = s->lacks_pods ? 0 : COUNTED_WAIT_MS;
     struct clocked_wait w = possible_waits(g);
 
-    w.ms = delay_sum(most(counted_delay(g, most(cold_ms + limit_ms, renewed_ms), 1), store_delay(g)),
-                     s->lacks_pods ? 0 : counted_delay(g, counted_early_ms(s, 0), 0));
+    w.ms = most(counted_delay(g, most(cold_ms + limit_ms, renewed_ms), 1), store_delay(g));
+    w.ms = delay_sum(w.ms, s->lacks_pods ? 0 : counted_delay(g, counted_early_ms(s, 0), 0));
     return w;
 }

@@ -46,7 +46,7 @@ static uint32_t if_possible(const struct move *m, enum reply_kind kind)
 
 /*
  * The reply that leaves the check to the progress deadline, if there is one. It stands for all such
- * answers, among them a value that the primary shares at a gate, and a bad value of too few requests.
+ * answers, such as a value that the primary shares at a gate, or a bad value of too few requests.
  */
 static uint32_t reply_without_verdict(const struct move *m)
 {

@@ -197,7 +197,7 @@ struct move {
     struct ask ask;           /* the ask that awaits a reply */
     uint8_t cause;            /* enum move_cause */
     uint8_t mishaps;
-    /* A bit for each enum count_kind: the move needs the last value of its range, or a lower one. */
+    /* A bit for each enum count_kind: the move needs its range's last value, or a lower one. */
     uint8_t at_last, before_last;
     bool measured; /* a metric was queried that is not observe-only */
     struct prove_state now;

@@ -282,7 +282,8 @@ static void note_release_time(struct judge *j)
     const struct claim *ends = j->claims[ATTACK_ENDS];
 
     if (ends && !(ends->exceptions & j->happened))
-        j->trial->lasted_ms = most(j->trial->lasted_ms, j->now_ms - j->timers[ATTACK_ENDS].since_ms);
+        j->trial->lasted_ms =
+            most(j->trial->lasted_ms, j->now_ms - j->timers[ATTACK_ENDS].since_ms);
 }
 
 static void phase_seen(struct judge *j, const char *phase)

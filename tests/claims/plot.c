@@ -123,7 +123,8 @@ static void add_metrics(const struct writing *w, enum fault fault, struct strbuf
 
     strbuf_adds(out, "metrics: {");
     for (const struct metric_spec *m = an->metrics; m && m < an->metrics + an->metric_count; m++) {
-        const char *name = strcmp(m->name, COUNTED_TEMPLATE) == 0 ? "request-success-rate" : m->name;
+        const char *name =
+            strcmp(m->name, COUNTED_TEMPLATE) == 0 ? "request-success-rate" : m->name;
         double good, bad;
 
         value_of(w->spec, m, m->observe_only ? WANTED_BAD : WANTED_GOOD, &good);

@@ -448,7 +448,7 @@ static bool note_visit(void *ctx, struct move *m)
 /* Can a claim tell the move with the facts `plain` from one with `visited` that ends alike? */
 static bool facts_stand_for(uint64_t visited, uint64_t plain)
 {
-    uint64_t spare = MOVE_EXCUSES | MOVE_WAITS_BY_CLOCK | MOVE_NEEDS_CLOCK; /* no claim needs them */
+    uint64_t spare = MOVE_EXCUSES | MOVE_WAITS_BY_CLOCK | MOVE_NEEDS_CLOCK;
 
     if (visited & (MOVE_UNREAD | MOVE_FAILED))
         spare |= MOVE_TOO_FEW;
