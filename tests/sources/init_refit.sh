@@ -126,7 +126,8 @@ test_old_figures_of_init_leave_its_comments_when_they_become_false() {
 }
 test_fewer_steps_are_looser() {
     first
-    refit 0 worse
+    sed -i -E 's/replicas: "?10"?/replicas: 1/; s|(coalmine.dev/replicas:) 1|\1 "1"|' deploy/*.yaml # one pod has only one step
+    refit 0 first
     says 'stepWeights: [10,25,50] → [50] (looser)'
 }
 test_a_comment_that_goes_with_its_field_is_named() {
