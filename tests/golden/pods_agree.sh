@@ -117,7 +117,7 @@ simulate() { # FILE: sets phase, share, and end in seconds since the release beg
     end=$((end - began))
 }
 
-# Set how many seconds later than the scenario the operator may end. docs/reference/models.md gives each reason.
+# Set how many seconds later than the scenario the operator may end.
 allow_for() { # VERSION
     later=$interval
     if [ "$mode" != in-place ] && [ "$our_phase" = Failed ]; then
