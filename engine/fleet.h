@@ -60,6 +60,7 @@ struct fleet_member {
     struct fleet_namespace *space; /* NULL = no limit applies */
     void *owner;                   /* for the driver's use */
     bool stuck; /* set by the driver: the release has stopped, and a person must repair it */
+    bool is_in_place;       /* set by the driver: spec.in_place */
     struct release_set set; /* the driver stores it with the status, and loads it with the status */
 
     uint64_t id;
