@@ -14,6 +14,7 @@ struct target_version {
     char revision[WORKLOAD_HASH_SIZE]; /* as in lastAppliedSpec; "" = the target cannot be read */
     char images[512];                  /* "shop:1.5, proxy:2"; "" = it has none */
     bool has_no_replicas;
+    bool reports_failure; /* its condition Progressing is False, for its present generation */
     bool knows_configs;
     revision_t configs; /* as in struct status */
 };

@@ -219,6 +219,17 @@ static enum verdict judge_by_phase(struct look *l)
     return rejected(l);
 }
 
+/*
+ * Check whether a failed group keeps the awaited version from starting. In in-place mode, its
+ * Deployment then reports a rejection. A fix that has only just been deployed may still end that.
+ */
+static bool is_blocked_by_group(const struct look *l)
+{
+    return l->o->canary.spec.in_place && phase_is_at_rest(l->o->status.phase) &&
+           l->o->waiting.what == FOR_GROUP && l->target->reports_failure &&
+           has_waited(l, NOTICE_MS);
+}
+
 static enum verdict judge(struct look *l)
 {
     const struct outlook *o = l->o;
@@ -242,6 +253,10 @@ static enum verdict judge(struct look *l)
         return rejected(l); /* after an abort, new configs start no release */
     if (o->waiting.what == FOR_REPLICAS && l->target->has_no_replicas)
         return say(l, VERDICT_NO_REPLICAS, "it is analysed once it is scaled up");
+    if (is_blocked_by_group(l))
+        return say(l, VERDICT_REJECTED,
+                   arena_printf(o->arena, "its group has failed, and it waits for %s",
+                                json_text(json_get(o->record, "waits"), "name")));
     if (!in_sync_is_fresh(l))
         return VERDICT_NONE;
     if (o->has_diverged)

@@ -37,9 +37,18 @@ struct reading {
     const struct object_reader *source; /* if it is set, it replaces `kube` */
     const cJSON *target; /* if it is at hand, nothing is requested */
     struct strbuf images;
-    bool has_no_replicas;
+    bool has_no_replicas, reports_failure;
     bool has_failed; /* an object may exist, and cannot be read */
 };
+
+static bool reports_failure(const cJSON *target)
+{
+    const cJSON *status = json_get(target, "status");
+
+    return json_int(status, "observedGeneration", 0) >=
+               json_int(json_get(target, "metadata"), "generation", 0) &&
+           strcmp(json_text(condition_find(status, "Progressing"), "status"), "False") == 0;
+}
 
 static int get_object(void *self, const struct resource *resource, const char *ns, const char *name,
                       cJSON **ret_object, struct strbuf *reterr_text)
@@ -59,6 +68,7 @@ static int get_object(void *self, const struct resource *resource, const char *n
     if (code != 0 || r->images.len > 0)
         return code;
     r->has_no_replicas = json_int(json_get(*ret_object, "spec"), "replicas", 1) == 0;
+    r->reports_failure = reports_failure(*ret_object);
     cJSON_ArrayForEach(container,
                        json_at(*ret_object, "spec", "template", "spec", "containers", NULL))
     {
@@ -112,6 +122,7 @@ static struct target_version read_version(struct reading reading, const cJSON *c
     else
         *version.revision = '\0';
     version.has_no_replicas = reading.has_no_replicas;
+    version.reports_failure = reading.reports_failure;
     if (with_configs && *version.revision)
         read_configs(&q, &version);
     diags_release(&diags);
