@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/playground.sh
 . "$root/tests/support/playground.sh"
-playground_start {abort,failed,group,named,promote,removed,revert,unseen,wait,zreach}-{a,b} {abort,wait}-idle bystander
+playground_start {abort,begun,failed,group,named,promote,removed,revert,unseen,wait,zreach}-{a,b} {abort,wait}-idle bystander
 
 select_as() { # LABEL [ANNOTATIONS]: $these then selects the Canaries LABEL-*
     local name
@@ -67,6 +67,15 @@ test_promote_lists_the_versions_and_asks() {
     was_never_asked promote-a
     exits 0 script -qec "$(printf '%q ' "$coalmine" promote "${these[@]}" --wait)" /dev/null <<<y
     exits 0 "$coalmine" status "${these[@]}" --wait
+}
+
+test_a_command_that_has_begun_counts_as_answered() {
+    select_as begun
+    deploy begun-a shop:2 never
+    until_true has_phase begun-a Progressing
+    exits 0 "$coalmine" promote "${these[@]}" --yes
+    says 'begun-a: promote has begun'
+    does_not_say 'no answer'
 }
 
 test_promote_sends_nothing_if_one_version_was_rolled_back() {

@@ -167,6 +167,11 @@ static const char *list_of(const struct command_job *job, const struct command_i
     return "failed";
 }
 
+static bool is_unanswered(const struct command_answer *a)
+{
+    return !a->refused && !a->answered && !a->is_replaced;
+}
+
 static cJSON *build_report(const struct command_job *job)
 {
     static const char *const lists[] = {"sent",       "unchanged", "keptPaused", "failed",
@@ -178,10 +183,10 @@ static cJSON *build_report(const struct command_job *job)
     for (size_t i = 0; i < job->count; i++) {
         const struct command_item *item = &job->items[i];
         const struct command_answer *a = &item->answer;
-        const char *second = !item->is_sent                   ? nullptr
-                             : a->refused                     ? "refused"
-                             : !a->answered && !a->is_replaced ? "unanswered"
-                                                              : nullptr;
+        const char *second = !item->is_sent     ? nullptr
+                             : a->refused       ? "refused"
+                             : is_unanswered(a) ? "unanswered"
+                                                : nullptr;
 
         build_append(json_get(report, list_of(job, item)),
                      build_strf("%s/%s", item->ns, item->name));
@@ -205,11 +210,25 @@ static void print_item(const struct args *args, const struct command_job *job,
         command_print_reason(args, item);
 }
 
+/* Count the commands that the operator has begun, and has not finished yet. */
+static size_t count_begun(const struct command_job *job)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < job->count; i++) {
+        const struct command_answer *a = &job->items[i].answer;
+
+        count += job->items[i].is_sent && is_unanswered(a) && (a->taken || a->rolls_back);
+    }
+    return count;
+}
+
 void command_print_several(const struct args *args, const struct command_job *job)
 {
     cJSON *report = build_report(job);
     const size_t sent = json_count(json_get(report, "sent"));
-    const size_t open = json_count(json_get(report, "unanswered"));
+    const size_t begun = count_begun(job);
+    const size_t open = json_count(json_get(report, "unanswered")) - begun;
 
     for (size_t i = 0; i < job->count; i++)
         print_item(args, job, &job->items[i]);
@@ -223,6 +242,8 @@ void command_print_several(const struct args *args, const struct command_job *jo
         offered_printf(stdout, args,
                        "no answer has been seen from %zu of them; `coalmine status` shows which\n",
                        open);
+    else if (begun > 0)
+        printf("the operator is still carrying out %zu of them\n", begun);
     else if (sent > 0)
         puts("the operator has answered all of them");
     json_free(report);
