@@ -35,6 +35,13 @@ test_the_summary_has_a_row_for_each_service_and_each_note_once() {
     says '  ! pay: give each build its own tag'
     does_not_say coalmine.dev/group
 }
+test_a_note_about_each_image_or_service_stands_once() {
+    three | sed 's/:1"/:latest"/; s/^spec: {selector: {app/spec: {type: NodePort, selector: {app/' >app.yaml
+    exits 0 "$coalmine" init --in-place app.yaml
+    equals "$(times_said 'its own tag') $(times_said CM764)" '1 1'
+    exits 0 "$coalmine" init app.yaml
+    equals "$(times_said 'Keep Service')" 1
+}
 test_the_timeout_is_that_of_the_longest_release() {
     timeout_of() { "$coalmine" init --in-place "$@" app.yaml 2>&1 | sed -n 's/.*Raise the timeout.* to //p'; }
     { service web 4 && service cart 4 '' 'minReadySeconds: 300' && service pay 4; } >app.yaml
@@ -73,6 +80,13 @@ test_databases_are_left_out_and_named() {
     done
     exits 0 "$coalmine" init --name cache app.yaml
 }
+test_a_broker_with_a_console_is_left_out() {
+    with_ports() { service "$1" 2 | sed "s/ports: \[{port: 8080}/ports: [{name: http, port: 8080}, $2/"; }
+    { with_ports web '{name: metrics, port: 9092}' && with_ports queue '{name: amqp, port: 5672}'; } >app.yaml
+    exits 0 "$coalmine" init --in-place app.yaml
+    equals "$(targets "$out")" web
+    says '! queue: its port is not for HTTP or gRPC'
+}
 test_a_canary_with_a_warning_stays_out_of_the_stream() {
     { service web 4 && service cart 2 '' 'paused: true'; } >app.yaml
     exits 0 "$coalmine" init app.yaml
@@ -106,7 +120,7 @@ test_a_chart_labels_its_canaries_and_says_how_to_get_one_verdict() {
     { service web 4 && service cart 4 '' 'minReadySeconds: 300'; } >rendered.yaml
     exits 0 "$coalmine" init --in-place rendered.yaml
     equals "$(grep -cF "    $label" "$out") $(grep -c coalmine.dev/group "$out")" '2 0'
-    says 'Save the Canaries as templates/canaries.yaml'
+    says 'Add the Canaries to templates/canaries.yaml'
     says "\`coalmine.dev/group: '{{ .Release.Name }}'\`; cart would then hold the others for "
     # A refit reads the rendered label, and must not freeze it.
     "$coalmine" init --in-place --name web rendered.yaml 2>/dev/null | sed "s/'{{ .Release.Name\(space\)\?.}}'/shop/" >canary.yaml

@@ -2,6 +2,7 @@
 #include "tools/init/command.h"
 
 #include <errno.h>
+#include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
@@ -39,13 +40,30 @@ __attribute__((format(printf, 4, 5))) static void add_note(struct merged_notes *
 /* ---- one Deployment ---- */
 
 /* Charts seldom name the port of their database, cache or message broker. */
-static bool has_port_of_database(const struct app *app)
+static bool is_port_of_database(const char *name, const char *port, const char *target_port)
 {
     static const char *const ports[] = {"1433", "1521", "2181", "3306", "4222",  "5432",  "5672",
                                         "6379", "9042", "9092", "11211", "26257", "27017", NULL};
 
-    return app->port && !app->route.object && !app->grpc && !text_starts(app->port_name, "http") &&
-           (is_one_of(app->port, ports) || is_one_of(or_default(app->target_port, ""), ports));
+    return !text_starts(name, "http") && !text_starts(name, "grpc") &&
+           !strstr(or_default(name, ""), "metrics") &&
+           (is_one_of(or_default(port, ""), ports) || is_one_of(or_default(target_port, ""), ports));
+}
+
+/* Every port of the Service counts, because init prefers a console's HTTP port to the others. */
+static bool has_port_of_database(const struct app *app)
+{
+    const struct node *ports = app->service ? node_get(app->service->spec, "ports") : nullptr;
+
+    if (app->route.object || app->grpc)
+        return false;
+    for (size_t i = 0; i < node_length(ports); i++) {
+        const struct node *p = node_item(ports, i);
+
+        if (is_port_of_database(text_of(p, "name"), text_of(p, "port"), text_of(p, "targetPort")))
+            return true;
+    }
+    return is_port_of_database(app->port_name, app->port, app->target_port);
 }
 
 /* Return why only a user who names this Deployment should get a Canary for it, or NULL. */

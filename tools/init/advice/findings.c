@@ -248,6 +248,11 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
         name_template(in, &f);
         if (f.rule == CM622 && f.severity == SEVERITY_INFO && !app->former)
             strbuf_addf(notes, "%s (docs/checks/CM622.md).\n", f.what);
+        else if (f.rule == CM764 && app->wishes->among_several) /* one note for all Services */
+            strbuf_addf(notes,
+                        "its Service calls a port by number, so a deploy that changes the port is "
+                        "not protected [CM764]\nhint: %s\n",
+                        f.hint);
         else if (app->wishes->among_several && is_in_result)
             add_without_place(&f, f.severity == SEVERITY_INFO ? notes : warnings);
         else
