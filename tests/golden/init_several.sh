@@ -109,6 +109,20 @@ test_a_second_run_writes_only_the_missing_canaries() {
     equals "$(targets "$out")" mail
     says 'do not replace their file'
 }
+test_the_refit_of_the_manual_loses_no_canary_after_a_deployment_is_added() {
+    refit() { "$coalmine" init deploy/ >canary.new && mv canary.new deploy/canary.yaml; }
+    mkdir deploy
+    service web 4 >deploy/web.yaml
+    exits 0 refit
+    service cart 2 >deploy/cart.yaml
+    exits 1 refit
+    says 'does not replace deploy/canary.yaml'
+    equals "$(targets deploy/canary.yaml), $(targets canary.new)" 'web, cart'
+    render() { template=yes three && printf -- '---\n# Source: %s\n' "$1" && cat deploy/canary.yaml; }
+    exits 1 "$coalmine" init - < <(render shop/templates/canary.yaml)
+    exits 0 "$coalmine" init - < <(render shop/templates/canaries.yaml)
+    exits 0 "$coalmine" init - < <(render shop/charts/web/templates/canary.yaml)
+}
 test_a_name_refits_one_canary_of_the_file_and_keeps_the_others() {
     three >app.yaml
     "$coalmine" init app.yaml >canaries.yaml 2>/dev/null
