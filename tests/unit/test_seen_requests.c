@@ -15,6 +15,8 @@
 #define SHARE(window)                                                                              \
     "100 * sum(rate(http_total{pod=~'{{ pods }}', code!~'5..'}[" window "])) / "                   \
     "sum(rate(http_total{pod=~'{{ pods }}'}[" window "]))"
+#define PART(code) "sum(rate(http_total{pod=~'{{ pods }}', code" code "'5..'}[{{ interval }}]))"
+#define TWO_PARTS "100 * " PART("!~") " / (" PART("!~") " + (" PART("=~") " or vector(0)))"
 
 /* A service and its Prometheus. Both versions have the same requests. */
 static struct service {
@@ -23,10 +25,12 @@ static struct service {
     bool breaks_at_last; /* all of them fail from the last step on */
     bool users_stopped;  /* they have sent nothing for some minutes */
     int label_status;    /* of the answer to the search for probes; 0 = 200 */
+    bool has_burst;      /* one scrape, 45 seconds into the analysis, has many errors */
+    bool needs_scrapes;  /* a rate() or increase() has no value without two scrapes */
     ms_t scrape_ms, scrape_offset_ms;
 } service;
 static struct http_client web;
-static int64_t last_step_ms, checked_ms;
+static int64_t last_step_ms, checked_ms, burst_ms;
 
 static int64_t wall_ms(void)
 {
@@ -76,6 +80,12 @@ static double success_of(const char *query)
     if (last_step_ms == 0 && json_int(status, "canaryWeight", 0) == 50)
         last_step_ms = json_time(status, "lastTransitionTime");
     checked_ms = wall_ms();
+    if (service.has_burst && burst_ms == 0)
+        burst_ms = scraped_ms() + 45 * SECOND_MS;
+    /* A rate() sees the burst while its window has the scrape before it. */
+    if (service.has_burst && wall_ms() >= burst_ms &&
+        wall_ms() - window_of(query) < burst_ms - service.scrape_ms)
+        return 90;
     /* The series of errors is new, and errors begin a second after the step. */
     if (service.breaks_at_last && last_step_ms > 0 &&
         scrapes_since(last_step_ms + SECOND_MS) >= (strstr(query, "rate(") ? 2 : 1))
@@ -97,6 +107,27 @@ static double value_of(const char *query)
                                                             : requests_of(query);
 }
 
+static bool has_no_series(const char *query)
+{
+    if (starts_with(query, "max(timestamp(")) /* that of the errors begins with the first one */
+        return strstr(query, "code=~") &&
+               (last_step_ms == 0 || scrapes_since(last_step_ms + SECOND_MS) == 0);
+    return service.needs_scrapes && (strstr(query, "rate(") || strstr(query, "increase(")) &&
+           scrapes_since(wall_ms() - window_of(query)) < 2;
+}
+
+static const char *samples_of(struct arena *arena, const char *query)
+{
+    double value = 0;
+
+    if (!has_no_series(query))
+        value = starts_with(query, "vector(1") ? 1 : value_of(query);
+    else if (!strstr(query, "])) or vector(0)"))
+        return "";
+    return arena_printf(arena, "{\"value\":[%lld,\"%.3f\"]}", (long long)(wall_ms() / SECOND_MS),
+                        value);
+}
+
 static int prometheus(void *self, const struct http_request *req, struct http_response *ret)
 {
     struct arena *arena;
@@ -109,9 +140,7 @@ static int prometheus(void *self, const struct http_request *req, struct http_re
     arena = arena_new(0);
     url_query_parse(arena, strchr(req->url, '?') + 1, &sent);
     query = sent.items[0].value + strspn(sent.items[0].value, " ");
-    body = arena_printf(arena, "{\"data\":{\"result\":[{\"value\":[%lld,\"%.3f\"]}]}}",
-                        (long long)(wall_ms() / SECOND_MS),
-                        starts_with(query, "vector(1") ? 1 : value_of(query));
+    body = arena_printf(arena, "{\"data\":{\"result\":[%s]}}", samples_of(arena, query));
     *ret = (struct http_response){};
     code = http_response_fill(
         ret, service.label_status && starts_with(query, "0 * count(") ? service.label_status : 200,
@@ -201,6 +230,30 @@ START_TEST(an_edit_of_the_template_reaches_a_running_release)
 }
 END_TEST
 
+/* ---- after a failed check, with checks every 10 seconds and scrapes every 15 ---- */
+
+static void prepare_rate(struct service s, const char *query)
+{
+    s.users_rps = 50;
+    s.needs_scrapes = true;
+    s.scrape_ms = 15 * SECOND_MS;
+    prepare(s, "istio");
+    use_template(query);
+    opworld_patch(&w, USER_CANARY,
+                  "{\"spec\":{\"analysis\":{\"threshold\":3,\"stepWeights\":[5,10,15,20,25,30,50],"
+                  "\"metrics\":[{\"name\":\"own\",\"interval\":\"30s\","
+                  "\"templateRef\":{\"name\":\"own\"},\"thresholdRange\":{\"min\":99}}]}}}");
+}
+
+START_TEST(a_short_burst_fails_checks_for_no_longer_than_the_window_of_a_template)
+{
+    prepare_rate((struct service){.has_burst = true},
+                 _i ? SHARE("{{ interval }}") " or vector(0)" : SHARE("{{ interval }}"));
+    release_ends("Succeeded");
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&w.log), "own 90.00 < 99"));
+}
+END_TEST
+
 /* ---- probes ---- */
 
 static const struct probed {
@@ -248,6 +301,14 @@ START_TEST(a_version_that_fails_at_the_last_step_is_not_promoted_between_scrapes
 }
 END_TEST
 
+START_TEST(nor_if_the_last_counter_of_its_query_has_no_series_yet)
+{
+    prepare_scrapes(_i, true);
+    use_template(TWO_PARTS);
+    release_ends("Failed");
+}
+END_TEST
+
 START_TEST(a_healthy_version_waits_for_one_scrape_or_with_a_rate_for_two)
 {
     prepare_scrapes(_i, false);
@@ -260,8 +321,10 @@ static const struct test tests[] = {
     TEST(the_last_check_waits_for_the_requests_of_a_template),
     TEST(a_template_with_a_fixed_window_waits_for_none),
     TEST(an_edit_of_the_template_reaches_a_running_release),
+    TEST_TIMES(a_short_burst_fails_checks_for_no_longer_than_the_window_of_a_template, 2),
     TEST_TIMES(probes_count_only_while_other_requests_are_few, 2 * COUNT(probed)),
     TEST_TIMES(a_version_that_fails_at_the_last_step_is_not_promoted_between_scrapes, 2 * PHASES),
+    TEST_TIMES(nor_if_the_last_counter_of_its_query_has_no_series_yet, PHASES),
     TEST_TIMES(a_healthy_version_waits_for_one_scrape_or_with_a_rate_for_two, 2 * PHASES),
 };
 
