@@ -53,6 +53,11 @@ test_a_primary_without_traffic_costs_no_release() {
     canary 's/25, 50]/50, 100]/' | on_istio | promotes
     annotated 'watch: 10m' | on_istio | stops --slowdown 4
 }
+test_gather_waits_for_the_requests_that_a_comparison_needs() {
+    annotated 'judge.request-mean-duration: threshold gather=35' |
+        sed '/request-success-rate.*min\|request-4xx-rate\|disaster/d; s/stepWeights.*/stepWeights: [50]/' |
+        on_istio | rps=0.5 stops --slowdown 4
+}
 test_it_stays_relative_under_other_judges() {
     local judge
     for judge in 'threshold gather=100' 'consecutive k=2' 'threshold if-primary-fails=pass'; do
