@@ -17,6 +17,7 @@
 #define WARM_UP ANNOTATION_PREFIX "warm-up"
 
 #define SOME_QUERY "vector(1)"
+#define TEMPLATE_NAME "template-%u"
 
 static const char *const kept_of_spec[] = {"progressDeadlineSeconds", "skipAnalysis",
                                            "revertOnDeletion", NULL};
@@ -72,6 +73,11 @@ const char *anonymous_hook(struct arena *arena, uint32_t index)
     return arena_printf(arena, "hook-%u", index + 1);
 }
 
+const char *anonymous_template(struct arena *arena, uint32_t index)
+{
+    return arena_printf(arena, TEMPLATE_NAME, index + 1);
+}
+
 /*
  * Copy the annotations of one metric's statistical test under its new name, with a dummy for each
  * query.
@@ -115,7 +121,7 @@ static cJSON *metrics(const cJSON *list, const struct analysis_spec *decoded,
         keep(metric, m, kept_of_metric);
         if (json_get(m, "templateRef"))
             build_set(metric, "templateRef",
-                      build_object("name", build_strf("template-%d", index + 1), NULL));
+                      build_object("name", build_strf(TEMPLATE_NAME, (unsigned)index + 1), NULL));
         else if (json_get(m, "query"))
             build_set(metric, "query", build_str(SOME_QUERY));
         keep_judge(new_annotations, annotations, name, json_text(metric, "name"));
@@ -191,7 +197,7 @@ cJSON *anonymous_canary(const cJSON *canary, const struct spec *decoded)
         build_set(analysis, "sessionAffinity",
                   build_object("cookieName", build_str("app-cookie"), NULL));
     build_set(out, "analysis", analysis);
-    metadata = build_object("name", build_str("app"), "namespace", build_str("test"), NULL);
+    metadata = build_object("name", build_str("app"), "namespace", build_str(ANONYMOUS_NS), NULL);
     if (policy->child)
         build_set(metadata, "annotations", policy);
     else

@@ -36,6 +36,13 @@ bool recorded_verdicts(struct writing *w);
 /* Build the scenario's `metrics`. Call recorded_verdicts() first. */
 cJSON *recorded_metrics(const struct writing *w);
 
+/* ---- scenario_queries.c ---- */
+
+/* Build the scenario's `manifests`, which are the MetricTemplates of the first tick. */
+cJSON *recorded_templates(const struct writing *w);
+/* Let the inline queries of `canary`, the anonymous copy of `spec`, keep their counts. */
+void keep_anonymous_counts(const struct writing *w, const struct spec *spec, cJSON *canary);
+
 /* ---- scenario_faults.c ---- */
 
 /* Build the scenario's `hooks`. */

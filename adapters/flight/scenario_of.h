@@ -27,10 +27,12 @@ cJSON *scenario_series(const struct metric_spec *m, const double *values, size_t
 cJSON *scenario_time(ms_t ms);
 /* Print a scenario as YAML, with its sections in reading order. Takes ownership of `file`. */
 void scenario_print(cJSON *file, struct strbuf *out);
+#define ANONYMOUS_NS "test"
 /* Copy a Canary object with its names replaced or removed. The caller frees the copy. */
 cJSON *anonymous_canary(const cJSON *canary, const struct spec *decoded);
-/* Return the name that a metric or a webhook has in the anonymous Canary. */
+/* Return the name that a metric, its template or a webhook has in the anonymous Canary. */
 const char *anonymous_metric(struct arena *arena, const struct metric_spec *m, uint32_t index);
+const char *anonymous_template(struct arena *arena, uint32_t index);
 const char *anonymous_hook(struct arena *arena, uint32_t index);
 
 #endif
