@@ -37,6 +37,13 @@ test_why_and_report_give_the_recorded_reason() {
     grep -q 'too few requests came' page.html
 }
 
+test_why_quotes_the_query_that_was_sent() {
+    record flight-0.20.0
+    exits 0 "$coalmine" why flight.db default/fails
+    says 'query ( sum( rate('
+    does_not_say last_over_time
+}
+
 test_replay_names_the_version_that_decided_differently() {
     record flight-0.20.0
     exits 1 "$coalmine" replay flight.db --quiet
