@@ -2,7 +2,7 @@
 # Flux tries the expressions in this order, and waits while none of them is true.
 spec:
   wait: true
-  timeout: 30m # longer than your longest release
+  timeout: 4h # longer than your longest release, which `coalmine prove` prints
   healthCheckExprs:
     - apiVersion: flagger.app/v1beta1
       kind: Canary
