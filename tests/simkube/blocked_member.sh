@@ -18,7 +18,7 @@ for name in web cart; do
     analysis: {interval: 10s, threshold: 1, stepWeights: [50]}}}
 YAML
 done >"$more_crds"
-playground_start
+playground_start idle
 all_have_phase() { has_phase web "$1" && has_phase cart "$1"; }
 until_true all_have_phase Initialized || fail "the group is not installed: $(tail "$work/operator.log")"
 

@@ -47,7 +47,8 @@ static bool is_port_of_database(const char *name, const char *port, const char *
 
     return !text_starts(name, "http") && !text_starts(name, "grpc") &&
            !strstr(or_default(name, ""), "metrics") &&
-           (is_one_of(or_default(port, ""), ports) || is_one_of(or_default(target_port, ""), ports));
+           (is_one_of(or_default(port, ""), ports) ||
+            is_one_of(or_default(target_port, ""), ports));
 }
 
 /* Every port of the Service counts, because init prefers a console's HTTP port to the others. */
