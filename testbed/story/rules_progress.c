@@ -116,10 +116,12 @@ static void judge_standstill(struct stage *s, struct watched *w, const struct st
     ms_t most = 2 * longer_ms(a->deadline_ms, UPDATE_MS) +
                 s->story->startup_ms * w->seen.wanted[SIDE_PRIMARY] +
                 (a->checks + a->more_checks + a->threshold + 2 + lost_ticks(s)) * a->interval_ms;
+    const bool is_held = waits_for_somebody(s, w, a) || waits_in_line(s, w);
 
+    if (is_held && a->gather_ms > 0 && w->checks.counts_from_ms > 0)
+        w->checks.counts_from_ms += ms; /* that time does not count against `max-wait` */
     if (!may_wait_by_clock(s, w, a))
-        count_time(&w->progress.standing_ms,
-                   due && !waits_for_somebody(s, w, a) && !waits_in_line(s, w), false, ms);
+        count_time(&w->progress.standing_ms, due && !is_held, false, ms);
     if (w->progress.standing_ms > most)
         rule_broken(s, RULE_ENDS, w, unstarted ? "a release never starts" : "a release never ends");
 }

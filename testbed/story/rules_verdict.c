@@ -112,7 +112,8 @@ static ms_t wait_limit_ms(const struct watched *w, const struct story_asked *a)
 
     if (a->gather_ms == 0)
         return usual_ms;
-    return json_count(a->metrics) > 1 ? most(a->gather_ms, usual_ms) : a->gather_ms;
+    return (json_count(a->metrics) > 1 ? most(a->gather_ms, usual_ms) : a->gather_ms) +
+           a->more_checks * a->interval_ms;
 }
 
 bool may_wait_by_clock(const struct stage *s, const struct watched *w, const struct story_asked *a)

@@ -2,6 +2,7 @@
 #include <check.h>
 
 #include "engine/counted_clock.h"
+#include "engine/judge_edit.h"
 #include "engine/request_waits.h"
 #include "tests/support/suite.h"
 
@@ -92,6 +93,39 @@ START_TEST(all_traffic_restarts_only_the_metric_that_gathers)
 }
 END_TEST
 
+START_TEST(a_hold_delays_only_the_end_for_lack_of_gathered_requests)
+{
+    start(GATHERS, LATENCY, 50);
+    clock_hold(&clock_of_release, states, &spec, START_MS + MINUTE_MS, START_MS + 31 * MINUTE_MS);
+    const struct counted gathers = read_at(0, 32), other = read_at(1, 32);
+
+    ck_assert_int_eq(counted_limit_ms(&gathers, SEEN_FEW), 150 * MINUTE_MS);
+    ck_assert_int_eq(counted_limit_ms(&gathers, SEEN_GOOD), 2 * HOUR_MS);
+    ck_assert_int_eq(counted_limit_ms(&other, SEEN_NOTHING), 15 * MINUTE_MS);
+    fail_at(40, false); /* only the time after a failed check counts */
+    clock_hold(&clock_of_release, states, &spec, START_MS + 35 * MINUTE_MS,
+               START_MS + 45 * MINUTE_MS);
+    ck_assert_int_eq(read_at(0, 46).held_ms, 5 * MINUTE_MS);
+}
+END_TEST
+
+START_TEST(an_edit_keeps_a_state_only_for_the_same_metric_and_test)
+{
+    const struct metric_spec was[] = {{.name = "errors", .judge = RATE},
+                                      {.name = "latency", .judge = TOLERATES}};
+    const struct metric_spec is[] = {{.name = "latency", .judge = LATENCY},
+                                     {.name = "orders", .judge = RATE},
+                                     {.name = "errors", .judge = RATE}};
+    struct judge_state all[JUDGED_METRICS_MAX] = {{.run = SEEN_PASS}, {.run = 2}};
+
+    judge_states_follow_edit(all, &(struct analysis_spec){.metrics = was, .metric_count = 2},
+                             &(struct analysis_spec){.metrics = is, .metric_count = 3});
+    ck_assert_int_eq(counted_seen(&is[0].judge, &all[0]), SEEN_NOTHING);
+    ck_assert_int_eq(counted_seen(&is[1].judge, &all[1]), SEEN_NOTHING);
+    ck_assert_int_eq(counted_seen(&is[2].judge, &all[2]), SEEN_PASS);
+}
+END_TEST
+
 START_TEST(a_forgiven_result_uses_up_only_its_own_requests)
 {
     start(TOLERATES, LATENCY, 50);
@@ -171,6 +205,8 @@ static const struct test tests[] = {
     TEST(only_errors_prolong_the_wait),
     TEST(time_beyond_the_usual_wait_is_granted_once),
     TEST(all_traffic_restarts_only_the_metric_that_gathers),
+    TEST(a_hold_delays_only_the_end_for_lack_of_gathered_requests),
+    TEST(an_edit_keeps_a_state_only_for_the_same_metric_and_test),
     TEST(a_forgiven_result_uses_up_only_its_own_requests),
     TEST(a_start_in_the_future_leaves_the_plain_bounds),
     GROUP("longest wait"),
