@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "engine/counted_clock.h"
 #include "engine/judge.h"
 
 unsigned judge_state_layout(const struct judge_spec *judge)
@@ -15,8 +16,8 @@ static bool may_share_state(const struct metric_spec *a, const struct metric_spe
            judge_state_layout(&a->judge) == judge_state_layout(&b->judge);
 }
 
-void judge_states_follow_edit(struct judge_state states[JUDGED_METRICS_MAX],
-                              const struct analysis_spec *before, const struct analysis_spec *after)
+static void move_states(struct judge_state *states, const struct analysis_spec *before,
+                        const struct analysis_spec *after)
 {
     struct judge_state earlier[JUDGED_METRICS_MAX];
     bool is_taken[JUDGED_METRICS_MAX] = {}; /* two metrics may have the same name */
@@ -32,4 +33,14 @@ void judge_states_follow_edit(struct judge_state states[JUDGED_METRICS_MAX],
             }
         }
     }
+}
+
+void judge_states_follow_edit(struct judge_state states[JUDGED_METRICS_MAX],
+                              const struct spec *before, const struct spec *after)
+{
+    move_states(states, &before->analysis, &after->analysis);
+    if (counted_is_used(before) && counted_is_used(after) &&
+        (counted_checks_to_last(before) != counted_checks_to_last(after) ||
+         counted_requests(before) != counted_requests(after)))
+        clock_forget_values(states, after);
 }

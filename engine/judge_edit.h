@@ -11,9 +11,11 @@
 
 /* A number above 0 that says how the test uses its state. It is stored. */
 unsigned judge_state_layout(const struct judge_spec *judge);
-/* Move the states of the metrics in `before` to their places in `after`, and clear the others. */
+/*
+ * Move the states of the metrics in `before` to their places in `after`, and clear the others.
+ * A step has to pass again if the edit moves the last check, or changes the requests that it needs.
+ */
 void judge_states_follow_edit(struct judge_state states[JUDGED_METRICS_MAX],
-                              const struct analysis_spec *before,
-                              const struct analysis_spec *after);
+                              const struct spec *before, const struct spec *after);
 
 #endif

@@ -118,8 +118,8 @@ START_TEST(an_edit_keeps_a_state_only_for_the_same_metric_and_test)
                                      {.name = "errors", .judge = RATE}};
     struct judge_state all[JUDGED_METRICS_MAX] = {{.run = SEEN_PASS}, {.run = 2}};
 
-    judge_states_follow_edit(all, &(struct analysis_spec){.metrics = was, .metric_count = 2},
-                             &(struct analysis_spec){.metrics = is, .metric_count = 3});
+    judge_states_follow_edit(all, &(struct spec){.analysis = {.metrics = was, .metric_count = 2}},
+                             &(struct spec){.analysis = {.metrics = is, .metric_count = 3}});
     ck_assert_int_eq(counted_seen(&is[0].judge, &all[0]), SEEN_NOTHING);
     ck_assert_int_eq(counted_seen(&is[1].judge, &all[1]), SEEN_NOTHING);
     ck_assert_int_eq(counted_seen(&is[2].judge, &all[2]), SEEN_PASS);
