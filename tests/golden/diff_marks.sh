@@ -186,10 +186,10 @@ test_a_bound_whose_judge_reads_the_primary_is_not_proved() {
     marks ✓ 0
 }
 
-test_without_gather_the_window_is_another() {
+test_without_gather_the_wait_is_another() {
     edit s/gather=/min-samples=/ "$(annotate 'judge.request-success-rate: threshold gather=100'); s/1m}/5m}/; /request-duration/d; /Deadline/d"
     proves 4
-    says 'the window'
+    says 'and so the wait'
 }
 
 test_a_removal_is_worse_while_the_workload_stays_anywhere() {
