@@ -37,6 +37,7 @@ static void begin(int64_t ms)
     w.api.perform = to_api;
     w.hooks_allow = true;
     w.metric = 100;
+    w.options.specs_max = 1; /* pack releases, as in a large fleet */
     write_ms = ms;
     writing = most_writes = 0;
 }
@@ -225,6 +226,15 @@ static const char *primary_image(void)
                      "image");
 }
 
+static int64_t canary_weight(void)
+{
+    const cJSON *route =
+        simkube_get(w.k, "networking.istio.io", "virtualservices", "test", "podinfo");
+    const cJSON *sides = json_get(json_at(route, "spec", "http", nullptr)->child, "route");
+
+    return json_int(sides->child->next, "weight", 0);
+}
+
 static void wait_to_promote(void)
 {
     crowd_podinfo(12, 12);
@@ -260,18 +270,42 @@ START_TEST(a_promotion_waits_for_room_but_an_abort_does_not)
 }
 END_TEST
 
-static void revert_beside_many_teams(struct opworld *)
+/* More installations than may wait, so that the scheduler puts further ones off. */
+static void crowd_the_scheduler(void)
+{
+    add_apps(120, 30, 300000);
+    sleep_ms(5000);
+    ck_assert_int_eq(writing, 28);
+}
+
+static void promote_second_version(void)
 {
     opworld_install(&w, "istio", OPWORLD_STEPS);
     opworld_annotate(&w, "quick-revert", "1h");
     set_config("test", "settings", LARGE, 1);
     sleep_ms(40000);
     opworld_set_image(&w, "podinfo", "podinfo:2");
+}
+
+static void revert_the_image(struct opworld *)
+{
+    promote_second_version();
     sleep_ms(120000);
     ck_assert_str_eq(primary_image(), "podinfo:2");
-    add_apps(12, 12, LARGE);
-    sleep_ms(2000);
-    ck_assert_int_eq(writing, 9);
+    crowd_the_scheduler();
+    opworld_set_image(&w, "podinfo", "podinfo:1");
+    sleep_ms(30000);
+    ck_assert_str_eq(primary_image(), "podinfo:1");
+}
+
+static void revert_the_image_and_the_config(struct opworld *)
+{
+    promote_second_version();
+    set_config("test", "settings", LARGE, 2);
+    sleep_ms(120000);
+    ck_assert_str_eq(primary_image(), "podinfo:2");
+    crowd_the_scheduler();
+    set_config("test", "settings", LARGE, 1);
     opworld_set_image(&w, "podinfo", "podinfo:1");
     sleep_ms(30000);
     ck_assert_str_eq(primary_image(), "podinfo:1");
@@ -280,7 +314,81 @@ static void revert_beside_many_teams(struct opworld *)
 START_TEST(a_quick_revert_is_promoted_while_the_budget_is_spent)
 {
     begin(NEVER_MS);
-    run(revert_beside_many_teams);
+    w.options.ticks_max = 64;
+    run(_i == 0 ? revert_the_image : revert_the_image_and_the_config);
+    opworld_release(&w);
+}
+END_TEST
+
+static void reset_the_selector(struct opworld *)
+{
+    const cJSON *service;
+
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    sleep_ms(40000);
+    crowd_the_scheduler();
+    opworld_patch(&w, "/api/v1/namespaces/test/services/podinfo",
+                  "{\"spec\": {\"selector\": {\"app\": \"podinfo\"}}}");
+    sleep_ms(1000);
+    service = simkube_get(w.k, "", "services", "test", "podinfo");
+    ck_assert_str_eq(json_text(json_at(service, "spec", "selector", nullptr), "app"),
+                     "podinfo-primary");
+}
+
+START_TEST(a_service_is_repaired_while_the_budget_is_spent)
+{
+    begin(NEVER_MS);
+    w.options.ticks_max = 64;
+    run(reset_the_selector);
+    opworld_release(&w);
+}
+END_TEST
+
+/* The promotion creates a copy, whose owners the same tick then edits. */
+static void promote_a_new_config(struct opworld *)
+{
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    sleep_ms(40000);
+    set_config("test", "more", LARGE, 1);
+    opworld_patch(&w, "/apis/apps/v1/namespaces/test/deployments/podinfo",
+                  "{\"spec\": {\"template\": {\"spec\": {\"volumes\": "
+                  "[{\"name\": \"more\", \"configMap\": {\"name\": \"more\"}}]}}}}");
+    sleep_ms(11000);
+    add_apps(12, 12, LARGE);
+    sleep_ms(2000);
+    opworld_command(&w, "promote");
+    sleep_ms(60000);
+    ck_assert_int_eq(writing, 9);
+    ck_assert(podinfo_is("Succeeded"));
+}
+
+START_TEST(an_urgent_promotion_ends_while_the_budget_is_spent)
+{
+    begin(NEVER_MS);
+    run(promote_a_new_config);
+    opworld_release(&w);
+}
+END_TEST
+
+static const char *const replacing_deploys[] = {"podinfo:1", "podinfo:3"};
+static const char *next_image;
+
+static void replace_waiting_promotion(struct opworld *)
+{
+    wait_to_promote();
+    opworld_set_image(&w, "podinfo", next_image);
+    sleep_ms(2000);
+    ck_assert_int_eq(canary_weight(), 0);
+    write_ms = 0;
+    sleep_ms(5000);
+    ck_assert_str_eq(primary_image(), "podinfo:1");
+}
+
+START_TEST(a_deploy_ends_a_waiting_promotion)
+{
+    begin(NEVER_MS);
+    next_image = replacing_deploys[_i];
+    run(replace_waiting_promotion);
     opworld_release(&w);
 }
 END_TEST
@@ -291,7 +399,11 @@ static const struct test tests[] = {
     TEST(one_namespace_delays_no_promotion_of_another),
     TEST(checks_and_a_rollback_go_on_while_the_budget_is_spent),
     TEST_TIMES(a_promotion_waits_for_room_but_an_abort_does_not, 2),
-    TEST(a_quick_revert_is_promoted_while_the_budget_is_spent),
+    GROUP("crowd"),
+    TEST_TIMES(a_quick_revert_is_promoted_while_the_budget_is_spent, 2),
+    TEST(a_service_is_repaired_while_the_budget_is_spent),
+    TEST(an_urgent_promotion_ends_while_the_budget_is_spent),
+    TEST_EACH(a_deploy_ends_a_waiting_promotion, replacing_deploys),
 };
 
 int main(void)

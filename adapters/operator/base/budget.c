@@ -19,7 +19,7 @@ constexpr size_t NAMESPACE_WAITING_MAX = 8;
 
 struct claim_sums {
     size_t count, bytes;
-    size_t config_bytes;
+    size_t config_bytes, upkeep_count;
 };
 
 /* Add up the claims of a namespace, or all if `ns` is NULL. */
@@ -31,6 +31,7 @@ static struct claim_sums sums_of(const struct claim_of_bytes *list, const char *
         if (ns && strcmp(c->ns, ns) != 0)
             continue;
         sums.count++;
+        sums.upkeep_count += c->is_upkeep;
         sums.bytes += c->bytes;
         sums.config_bytes += c->is_response ? 0 : c->bytes;
     }
@@ -69,10 +70,17 @@ void budget_release(struct controller *o, struct claim_of_bytes *c)
     c->bytes = 0;
 }
 
-bool budget_is_crowded(const struct controller *o, const char *ns)
+static size_t waiting_count(const struct controller *o, const char *ns, bool only_upkeep)
 {
-    return sums_of(o->budget.waiting, nullptr).count >= WAITING_MAX ||
-           sums_of(o->budget.waiting, ns).count >= NAMESPACE_WAITING_MAX;
+    const struct claim_sums sums = sums_of(o->budget.waiting, ns);
+
+    return only_upkeep ? sums.upkeep_count : sums.count;
+}
+
+bool budget_is_crowded(const struct controller *o, const char *ns, bool is_installed)
+{
+    return waiting_count(o, nullptr, is_installed) >= WAITING_MAX ||
+           waiting_count(o, ns, is_installed) >= NAMESPACE_WAITING_MAX;
 }
 
 /* ---- responses ---- */
@@ -101,12 +109,21 @@ static bool fits(struct claim_sums held, size_t limit)
     return held.config_bytes == 0 || held.bytes < limit;
 }
 
-static bool has_room(const struct op_tick *t)
+static bool has_room(const struct op_tick *t, bool is_upkeep)
 {
     const struct claim_of_bytes *held = t->op->budget.held;
+    const struct claim_sums all = sums_of(held, nullptr);
 
-    return fits(sums_of(held, nullptr), BUDGET_BYTES) &&
-           fits(sums_of(held, t->job->ns), NAMESPACE_BYTES);
+    return (is_upkeep && all.upkeep_count == 0) ||
+           (fits(all, BUDGET_BYTES) && fits(sums_of(held, t->job->ns), NAMESPACE_BYTES));
+}
+
+/* Let the tick's claim grow. A claim that is counted already keeps its kind. */
+static void hold_configs(struct op_tick *t, size_t bytes, bool is_upkeep)
+{
+    if (t->configs.bytes <= SMALL_BYTES)
+        t->configs.is_upkeep = is_upkeep;
+    hold(t->op, &t->configs, bytes);
 }
 
 /* Does the tick take users off a version: for an abort, a rollback or an urgent deploy? */
@@ -118,32 +135,32 @@ static bool is_urgent(const struct op_tick *t)
            (t->spec && rollout_is_emergency(r, t->spec));
 }
 
-static bool must_wait(const struct op_tick *t, size_t bytes)
+static bool must_wait(const struct op_tick *t, size_t bytes, bool is_upkeep)
 {
     const bool holds_nothing = t->configs.bytes <= SMALL_BYTES;
 
     return bytes > SMALL_BYTES && holds_nothing && t->job->waits == WAIT_NONE && !is_urgent(t) &&
-           !has_room(t);
+           !has_room(t, is_upkeep);
 }
 
 /*
  * Wait for room, outside the limit on concurrent ticks, and take it. Returns false if the wait was
  * cut short.
  */
-static bool wait_and_hold(struct op_tick *t, size_t bytes, bool lends)
+static bool wait_and_hold(struct op_tick *t, size_t bytes, bool is_upkeep, bool lends)
 {
     struct budget *b = &t->op->budget;
-    struct claim_of_bytes place = {.ns = t->job->ns};
+    struct claim_of_bytes place = {.ns = t->job->ns, .is_upkeep = is_upkeep};
 
     put_into(&b->waiting, &place);
     wait_begin(t, WAIT_TO_KNOW);
     tick_waits(t);
     if (lends)
         tick_lend(t);
-    while (!has_room(t) && cond_wait(t->op->o.tasks, &b->freed, INT64_MAX) == 0)
+    while (!has_room(t, is_upkeep) && cond_wait(t->op->o.tasks, &b->freed, INT64_MAX) == 0)
         ;
     take_out(&b->waiting, &place);
-    hold(t->op, &t->configs, bytes); /* before another task can take the room */
+    hold_configs(t, bytes, is_upkeep); /* before another task can take the room */
     tick_take_back(t);
     tick_goes_on(t);
     return !wait_end(t);
@@ -151,10 +168,12 @@ static bool wait_and_hold(struct op_tick *t, size_t bytes, bool lends)
 
 static void claim(struct op_tick *t, size_t bytes, bool may_wait)
 {
-    if (may_wait && must_wait(t, bytes))
-        (void)wait_and_hold(t, bytes, false);
+    const bool is_upkeep = t->job->rollout->stored.phase > PHASE_INITIALIZING;
+
+    if (may_wait && must_wait(t, bytes, is_upkeep))
+        (void)wait_and_hold(t, bytes, is_upkeep, false);
     else
-        hold(t->op, &t->configs, bytes);
+        hold_configs(t, bytes, is_upkeep);
 }
 
 void budget_claim_checksum(struct op_tick *t, size_t size)
@@ -174,9 +193,9 @@ bool budget_claim_promotion(struct op_tick *t)
 {
     const size_t bytes = t->spec->in_place ? 0 : COPIES_HELD * t->reads.config_bytes;
 
-    if (must_wait(t, bytes))
-        return wait_and_hold(t, bytes, true);
-    hold(t->op, &t->configs, bytes);
+    if (must_wait(t, bytes, false))
+        return wait_and_hold(t, bytes, false, true);
+    hold_configs(t, bytes, false);
     return true;
 }
 

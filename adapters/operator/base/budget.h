@@ -5,6 +5,9 @@
  * A tick claims bytes before it reads a config, and may have to wait for them. It waits only while
  * it holds nothing, so every tick finishes. Checks, aborts and rollbacks never wait. Their bytes
  * count all the same, and so make installations and promotions wait.
+ *
+ * An installed Canary also reads edited configs and looks after its copies. One such claim always
+ * fits, because a revert or a repair would otherwise queue behind installations and promotions.
  */
 #ifndef COALMINE_OPERATOR_BASE_BUDGET_H
 #define COALMINE_OPERATOR_BASE_BUDGET_H
@@ -21,6 +24,7 @@ struct claim_of_bytes {
     const char *ns;
     size_t bytes;
     bool is_response;
+    bool is_upkeep; /* for configs, but for neither an installation nor a promotion */
     struct claim_of_bytes *next;
 };
 
@@ -48,7 +52,10 @@ void budget_release_configs(struct op_tick *t);
 [[nodiscard]] bool budget_grow_response(struct controller *o, struct claim_of_bytes *c, size_t len);
 void budget_release(struct controller *o, struct claim_of_bytes *c);
 
-/* Do so many ticks wait, in all or in this namespace, that no tick should begin that may wait? */
-bool budget_is_crowded(const struct controller *o, const char *ns);
+/*
+ * Do so many ticks wait, in all or in this namespace, that no tick should begin that may wait? For
+ * an installed Canary, waiting installations and promotions do not count.
+ */
+bool budget_is_crowded(const struct controller *o, const char *ns, bool is_installed);
 
 #endif
