@@ -1,13 +1,13 @@
-# 30 requests a minute reach the canary, and half of them fail. The judge wants 100, but 15 failures can never become 99 % of
-# those, so each check counts as out of bounds. Flagger ignores the judge and rolls back one check earlier.
-title: "strict-judges: a verdict that is certain needs no more requests"
+# The version breaks at its last step. The judge tolerates the first bad value, but that check promotes nothing, and the next two
+# fail. Flagger ignores the judge, and counts the first bad value too.
+title: "strict-judges: a tolerated value promotes no version"
 canary:
   apiVersion: flagger.app/v1beta1
   kind: Canary
   metadata:
     name: podinfo
     namespace: test
-    annotations: {coalmine.dev/judge.request-success-rate: consecutive k=2 min-samples=100}
+    annotations: {coalmine.dev/judge.request-success-rate: consecutive k=2}
   spec:
     provider: istio
     targetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}
@@ -19,11 +19,10 @@ canary:
       stepWeight: 10
       metrics: [{name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}]
 timeline: [{at: 0s, deploy: v2}]
-model:
-  requests: 5
-  versions: {v2: {errors: 50%}}
+metrics:
+  request-success-rate: [100, 100, 100, 100, 50]
 runs:
   - profile: flagger-1.44
-    expect: {phase: Failed, weights: [10, 0], finished: {before: 4m30s}}
+    expect: {phase: Failed, checks: {request-success-rate: {pass: 4, fail: 2}}, finished: 8m}
   - profile: default
-    expect: {phase: Failed, weights: [10, 0], finished: {before: 5m30s}}
+    expect: {phase: Failed, maxWeight: 50, finished: 8m}

@@ -89,10 +89,11 @@ LC_ALL=C comm -23 <(single <$stored/surface-1.txt) <(single <"$work/now") >"$wor
 
 # A release waits while its metrics cannot be read, which three of them did not expect, and four had users wait for pods that were
 # gone: docs/reference/deviations.md, hold-unreadable and users-follow-pods. One counted a request in several checks: counted-requests.
+# Twelve expect the rollback one interval after the last failed check: rollback-at-once.
 tar -C "$work" -xzf $stored/scenarios-1.tar.gz
 # One expected the alert of a closed gate at every tick: alert-once.
 sed -i 's/\(is waiting for approval., count:\) 3/\1 1/' "$work/scenarios/strategies/gate-traffic.yaml"
-(cd "$work" && "$coalmine" test scenarios --comply hold-unreadable --comply users-follow-pods --comply counted-requests) >"$work/test" 2>&1 || fail "scenarios: $(head -n 30 "$work/test")"
+(cd "$work" && "$coalmine" test scenarios --comply hold-unreadable --comply users-follow-pods --comply counted-requests --comply rollback-at-once) >"$work/test" 2>&1 || fail "scenarios: $(head -n 30 "$work/test")"
 grep -q '^185 scenarios, 3 Canaries, .* 188 passed' "$work/test" || fail "scenarios: $(tail -n 1 "$work/test")"
 
 # Two versions of one Canary, side by side.

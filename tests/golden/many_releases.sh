@@ -29,9 +29,9 @@ says 0 'group checkout in bank, shop: each step waits' explain member.yaml
 says 0 '"gitPath":"apps/podinfo"' explain -o json "$many/git-bad.yaml"
 says 0 'three such members have' sweep member.yaml --rps 2 --error-rate 0.005 --runs 200
 says 2 'no other member of a group' sweep member.yaml --group-error-rate 0.5
-# As in the simulator, a member that fails two checks takes the others back at 4m.
+# As in the simulator, a member that fails two checks takes the others back at 3m.
 says 0 '"release":"bad","runs":50,"rollback":{"count":50,' sweep "$many/group-good.yaml" --rps 20 --error-rate 0 --group-error-rate 0.5 --runs 50 -o json
-says 0 '"rollbackSeconds":{"median":240,' sweep "$many/group-good.yaml" --rps 20 --error-rate 0 --group-error-rate 0.5 --runs 50 -o json
+says 0 '"rollbackSeconds":{"median":180,' sweep "$many/group-good.yaml" --rps 20 --error-rate 0 --group-error-rate 0.5 --runs 50 -o json
 says 0 '"durationSeconds":{"median":240,' sweep "$many/group-good.yaml" --rps 20 --error-rate 0 --set analysis.interval=30s --runs 50 -o json
 says 0 '"groupPatches":[{"name":"cart","namespace":"test","patch":{"spec":{"analysis":{"threshold":3}}}},{"name":"pay"' \
     tune "$many/group-good.yaml" --rps 20 --set analysis.threshold=3 --runs 1000 -o json

@@ -41,13 +41,16 @@ async function view(name) {
   await page.goto(`${world.page}&at=/rollout/prod/${name}`);
   return page;
 }
-async function openGate(page, name, choice) {
+async function approve(page, name, choice) {
   await page.getByRole("button", { name: `Open gate ${name}` }).click();
   await page.getByRole("radio", { name: choice }).check();
   await page.getByLabel("Reason").fill("tested");
   await redrawn(page);
   assert.ok(await page.getByRole("radio", { name: choice }).isChecked(), "the choice stays");
   await page.keyboard.press("Enter");
+}
+async function openGate(page, name, choice) {
+  await approve(page, name, choice);
   await page.getByRole("button", { name: `Close gate ${name}` }).waitFor();
 }
 
@@ -67,7 +70,8 @@ test("a gate that is opened for every release lets the next one start too", asyn
 test("the approvals of a promotion and of the next start both hold", async () => {
   const page = await view("both");
   await reaches("both", "Waiting");
-  await openGate(page, "start", /For this release/);
+  // The release may use this approval up before the dashboard shows the open gate.
+  await approve(page, "start", /For this release/);
   await reaches("both", "Progressing");
   // The pause keeps the release in its analysis until both gates are open.
   assert.equal((await world.verb("pause", "prod/both", "--wait")).code, 0);
