@@ -26,11 +26,12 @@ static struct service {
     bool users_stopped;  /* they have sent nothing for some minutes */
     int label_status;    /* of the answer to the search for probes; 0 = 200 */
     bool has_burst;      /* one scrape, 45 seconds into the analysis, has many errors */
+    bool starts_late;    /* the new version has no series for 40 seconds after its first query */
     bool needs_scrapes;  /* a rate() or increase() has no value without two scrapes */
     ms_t scrape_ms, scrape_offset_ms;
 } service;
 static struct http_client web;
-static int64_t last_step_ms, checked_ms, burst_ms;
+static int64_t last_step_ms, checked_ms, burst_ms, first_series_ms;
 
 static int64_t wall_ms(void)
 {
@@ -112,6 +113,10 @@ static bool has_no_series(const char *query)
     if (starts_with(query, "max(timestamp(")) /* that of the errors begins with the first one */
         return strstr(query, "code=~") &&
                (last_step_ms == 0 || scrapes_since(last_step_ms + SECOND_MS) == 0);
+    if (service.starts_late && strstr(query, "http_total") && !strstr(query, "-primary")) {
+        first_series_ms = first_series_ms > 0 ? first_series_ms : wall_ms() + 40 * SECOND_MS;
+        return wall_ms() < first_series_ms;
+    }
     return service.needs_scrapes && (strstr(query, "rate(") || strstr(query, "increase(")) &&
            scrapes_since(wall_ms() - window_of(query)) < 2;
 }
@@ -230,7 +235,7 @@ START_TEST(an_edit_of_the_template_reaches_a_running_release)
 }
 END_TEST
 
-/* ---- after a failed check, with checks every 10 seconds and scrapes every 15 ---- */
+/* ---- a rate(), with checks every 10 seconds and scrapes every 15 ---- */
 
 static void prepare_rate(struct service s, const char *query)
 {
@@ -251,6 +256,13 @@ START_TEST(a_short_burst_fails_checks_for_no_longer_than_the_window_of_a_templat
                  _i ? SHARE("{{ interval }}") " or vector(0)" : SHARE("{{ interval }}"));
     release_ends("Succeeded");
     ck_assert_ptr_nonnull(strstr(strbuf_str(&w.log), "own 90.00 < 99"));
+}
+END_TEST
+
+START_TEST(the_zero_of_a_fallback_is_no_first_value)
+{
+    prepare_rate((struct service){.starts_late = true}, SHARE("{{ interval }}") " or vector(0)");
+    release_ends("Succeeded");
 }
 END_TEST
 
@@ -322,6 +334,7 @@ static const struct test tests[] = {
     TEST(a_template_with_a_fixed_window_waits_for_none),
     TEST(an_edit_of_the_template_reaches_a_running_release),
     TEST_TIMES(a_short_burst_fails_checks_for_no_longer_than_the_window_of_a_template, 2),
+    TEST(the_zero_of_a_fallback_is_no_first_value),
     TEST_TIMES(probes_count_only_while_other_requests_are_few, 2 * COUNT(probed)),
     TEST_TIMES(a_version_that_fails_at_the_last_step_is_not_promoted_between_scrapes, 2 * PHASES),
     TEST_TIMES(nor_if_the_last_counter_of_its_query_has_no_series_yet, PHASES),
