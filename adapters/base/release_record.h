@@ -1,7 +1,7 @@
 /*
  * adapters/base/release_record.h — the record of a release, in a condition of the Canary's status.
  * A replaced manifest loses annotations, and Flagger's CRD drops unknown fields. Conditions stay.
- * docs/reference/status.md has the format.
+ * adapters/operator/keep/release.c has its keys.
  */
 #ifndef COALMINE_BASE_RELEASE_RECORD_H
 #define COALMINE_BASE_RELEASE_RECORD_H

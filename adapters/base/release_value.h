@@ -1,6 +1,6 @@
 /*
- * adapters/base/release_value.h — struct release_state as JSON, and back. docs/reference/status.md
- * has the format.
+ * adapters/base/release_value.h — struct release_state as JSON, and back. The keys stand in
+ * adapters/operator/keep/state.c.
  */
 #ifndef COALMINE_BASE_RELEASE_VALUE_H
 #define COALMINE_BASE_RELEASE_VALUE_H

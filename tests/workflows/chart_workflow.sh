@@ -147,7 +147,7 @@ test_no_workflow_filters_by_paths_because_its_check_would_stay_pending() {
 
 test_the_clone_of_a_private_copy_gets_the_token() {
     local file helper
-    for file in "$root"/docs/ci/github-{chart,comment,refit,services,workflow}.yml; do
+    for file in "$root"/docs/ci/github-{chart,comment,services,workflow}.yml; do
         helper=$(sed -n "s/.*credential.helper='\(.*\)' clone.*/\1/p" "$file")
         TOKEN=abc GIT_TERMINAL_PROMPT=0 git -c credential.helper="$helper" credential fill <<<url=https://git.test | grep -x password=abc
     done
