@@ -317,15 +317,14 @@ test_explain_advises_only_what_check_accepts() {
     does_not_say 'add request-duration'
 }
 
-test_cm209_counts_the_requests_that_a_check_gathers() {
+test_cm213_counts_the_requests_that_a_release_gathers() {
     local judge=coalmine.dev/judge.request-success-rate
     steps "$rate" "$judge: threshold gather=100" >c.yaml
     exits 0 "$coalmine" check --rps 0.5 --fail-on warning c.yaml
     exits 1 "$coalmine" check --rps 0.05 --fail-on warning c.yaml
-    says 'gathers about 36 requests' # a fifth of 0.05 a second, for an hour
+    says 'gather=100 needs 0.06 requests per second' # 100 in an hour, at half of the traffic
     steps "$rate" "$judge: threshold gather=50" >c.yaml
-    exits 1 "$coalmine" check --rps 0.5 --fail-on warning c.yaml
-    says 'write gather=100'
+    exits 0 "$coalmine" check --rps 0.5 --fail-on warning c.yaml # one error fails no check, however few are gathered
 }
 
 run_cases
