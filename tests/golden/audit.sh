@@ -74,7 +74,7 @@ expect 0 '100%, mostly from its usual latency' audit mean.yaml --since 1d --runs
 # a window that lies in the night is not the reason for what happens at any hour
 sed 's/min: 99/min: 99.999/; s/threshold: 5/threshold: 1/; s/interval: 1m/interval: 10m/; s/^  name: cart/&\n  annotations: {coalmine.dev\/window: 9-13 Asia\/Tokyo}/' shop/cart.yaml >nightly.yaml
 expect 0 ', mostly from its usual errors' audit nightly.yaml --history a.db --runs 100
-expect 0 'a load test of' audit "$istio" --rps 0.02 --since 2d --runs 400
+expect 0 'The quicker way is a load' audit "$istio" --rps 0.02 --since 2d --runs 400
 sed 's/cart/other/' shop/cart.yaml >other.yaml
 expect 3 'a.db has no history of its queries' audit other.yaml --history a.db -o wide
 sed 's/stepWeight: 10/stepWeight: 110/' other.yaml >wrong.yaml

@@ -61,7 +61,7 @@ static void match_metrics(const struct diff_pair *p, struct analysis_spec *was)
             m.has_range = true;
             metric_bounds(is, &m.range);
         }
-        if (metrics_drop_gather(&m, is)) {
+        if (is && metrics_drop_gather(&m, is)) {
             m.judge.min_samples = is->judge.min_samples;
             m.judge.enough = is->judge.enough;
             m.judge.max_wait_ms = 0;

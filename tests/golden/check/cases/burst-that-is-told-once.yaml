@@ -1,7 +1,7 @@
 # says: CM204:16
 apiVersion: flagger.app/v1beta1
 kind: Canary
-metadata: {name: shop, namespace: prod, annotations: {coalmine.dev/judge.request-success-rate: mann-whitney, coalmine.dev/judge.request-duration: mann-whitney}}
+metadata: {name: shop, namespace: prod, annotations: {coalmine.dev/series: http_request_duration_seconds histogram=native}}
 spec:
   provider: istio
   targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}
