@@ -156,14 +156,14 @@ test_a_release_that_fails_requests_is_rolled_back() {
     canary broken
     replay 0 "${fetch[@]}"
     [[ $(<"$out") == 'Yes, if a release caused this: shop/broken would have rolled it back.'* ]]
-    says 'rolled back in 100% of 400 replays, typically 4m after its first traffic and at a weight of 10%, because the metric request-success-rate fails'
+    says 'rolled back in 100% of 400 replays, typically 3m after its first traffic and at a weight of 10%, because the metric request-success-rate fails'
     says 'errors 0.10% 28.'
     says "from $(at 0 '%F %R')"
     says 'when it recovered'
-    has '.stopped and .rollback.p == 1 and .rollback.medianSeconds == 240 and .rollback.weight == 10 and .healthyPromoted == 1'
-    # The rollback comes one interval after the third failed check. In each of these four minutes, 30% of 600 requests fail.
+    has '.stopped and .rollback.p == 1 and .rollback.medianSeconds == 180 and .rollback.weight == 10 and .healthyPromoted == 1'
+    # The rollback comes with the third failed check. In each of these three minutes, 30% of 600 requests fail.
     # Only half as many do in the first, because of the scrapes.
-    has '.rollback.failedRequests - 630 | fabs < 15'
+    has '.rollback.failedRequests - 450 | fabs < 15'
     has '.incident.during.failed - 36000 | fabs < 200'
     has ".incident | .end == \"recovery\" and .to >= \"$(at 20)\" and .to <= \"$(at 21)\" and .before.rps == 100 and .before.errors == 0.001"
     has '.incident | .before.latencyMs == 99 and .allowed == {errors: 0.01, latencyMs: 500}'
@@ -246,7 +246,7 @@ test_tune_keeps_an_incident_that_is_not_always_stopped() {
     sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "no longer stop the incident of $(at 0 '%F %R')"
     # It stays protected when the Canary reads other series, and is named when an edit lets it through.
     sed -i "s/metrics: \\[/&$latency, /" canary.yaml
-    exits 1 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h "${until[@]}" --runs 400 --refresh
+    exits 1 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h "${until[@]}" --runs 400 --refresh --set analysis.threshold=2,3
     sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "no longer stop the incident of $(at 0 '%F %R')"
     sed -i 's/min: 99/min: 97/' canary.yaml
     exits 0 "$coalmine" tune canary.yaml --history history.db --runs 400 --comply counted-requests
@@ -257,7 +257,7 @@ test_a_brief_incident_repeats() {
     canary brief
     replay 0 "${fetch[@]}" --incident "$(at 0)..2m"
     says 'Those minutes repeat'
-    has ".rollback.medianSeconds == 240 and .incident.end == \"given\" and .incident.to == \"$(at 2)\""
+    has ".rollback.medianSeconds == 180 and .incident.end == \"given\" and .incident.to == \"$(at 2)\""
 }
 
 test_the_request_rate_is_that_of_the_hour_before() {
@@ -574,7 +574,7 @@ test_the_history_of_an_ordinary_audit_answers_too() {
     canary broken
     exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 8h "${until[@]}" --db audit.db
     replay 0 --history audit.db
-    has '.rollback.medianSeconds == 240 and (.incident.during.failed - 36000 | fabs) < 200'
+    has '.rollback.medianSeconds == 180 and (.incident.during.failed - 36000 | fabs) < 200'
 }
 
 deployment() { # [NAME]
