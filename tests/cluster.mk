@@ -31,7 +31,7 @@ cluster-measure:
 node-check mesh-check: %-check:
 	+@BUILD=$(BUILD) tests/$*/check $(PLAYS) || [ $$? -eq 77 ]
 
-# The forecasts of sweep beside the real operator and a real Prometheus (docs/design/calibration.md). It needs 45 idle minutes.
+# The forecasts of sweep beside the real operator and a real Prometheus (docs/design/calibration.md). It needs an idle hour.
 .PHONY: calibration
 calibration: $(BUILD)/coalmine | $(BUILD)/.deps-prometheus
 	@BUILD=$(BUILD) tests/calibration/run.py

@@ -6,7 +6,8 @@ from typing import Any
 Object = dict[str, Any]
 
 STEPS = 5
-LAST_WAIT_S = 900  # how long the last check usually waits for requests at most
+LAST_WAIT_S = 900  # how long the last check waits for requests, unless errors have failed a check
+QUIET_ROUND_S = 2400  # the slowest of fifty quiet releases, with a wait after each failed check
 OLD_ERRORS = 0.001  # the share of requests that a primary fails
 PROBE_S = 5  # a readiness and a liveness probe, each with the default period
 
@@ -40,7 +41,7 @@ class Setup:
 
     def longest_s(self) -> int:
         """Return the time that a round is expected to need at most."""
-        return self.interval_s * (STEPS + self.threshold + 6) + LAST_WAIT_S
+        return QUIET_ROUND_S if self.rps <= 1 else self.interval_s * (STEPS + self.threshold + 6) + LAST_WAIT_S
 
 
 def tutorial(name: str, rps: float, errors: float, spelling: Spelling = Spelling.BUILT_IN, scrape_s: int = 15, times: int = 1) -> Setup:
