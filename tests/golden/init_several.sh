@@ -3,6 +3,8 @@
 # coalmine init without --name, for the Deployments of a whole chart or folder.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/page.sh
+. "$root/tests/support/page.sh"
 # shellcheck source=tests/support/shop_services.sh
 . "$root/tests/support/shop_services.sh"
 # shellcheck source=tests/support/until.sh
@@ -122,6 +124,16 @@ test_the_refit_of_the_manual_loses_no_canary_after_a_deployment_is_added() {
     exits 1 "$coalmine" init - < <(render shop/templates/canary.yaml)
     exits 0 "$coalmine" init - < <(render shop/templates/canaries.yaml)
     exits 0 "$coalmine" init - < <(render shop/charts/web/templates/canary.yaml)
+}
+test_the_guide_for_kustomize_keeps_its_canaries_after_a_deployment_is_added() {
+    page_commands "$root/docs/guides/many-services.md" 'With Kustomize' | sed '/^cat /,$d' >step
+    follow() { PATH=$(dirname "$coalmine"):$PATH bash step; }
+    mkdir deploy
+    { service web 4 && service cart 2; } >deploy/app.yaml
+    exits 0 follow
+    service pay 2 >deploy/pay.yaml
+    exits 0 follow
+    equals "$(targets deploy/canaries.yaml)" 'web cart pay'
 }
 test_a_name_refits_one_canary_of_the_file_and_keeps_the_others() {
     three >app.yaml
