@@ -4,6 +4,7 @@
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/playground.sh
 . "$root/tests/support/playground.sh"
+command -v python3 >/dev/null || skip "no python3"
 playground_start app-{1..50}
 
 # A proxy that logs each path. While the file `no-lists` exists, it forbids all lists but that of the Canaries.
