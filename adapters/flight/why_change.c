@@ -229,7 +229,7 @@ static bool is_clearly_broken(const struct explaining *e, size_t check)
 static const char *bound_now(const struct explaining *e, const struct why_check *c,
                              const struct metric_spec *m)
 {
-    return m->judge.is_relative ? RELATIVE_TEXT : why_amount(e->arena, m, c->bound);
+    return m && m->judge.is_relative ? RELATIVE_TEXT : why_amount(e->arena, m, c->bound);
 }
 
 /* Describe a new bound, such as "a minimum of 97.4%". */
