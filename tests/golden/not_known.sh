@@ -230,6 +230,12 @@ test_check_claims_nothing_after_an_unreadable_path() {
     exits 3 "$coalmine" check "$root/docs/checks/base.yaml" gone.yaml
     says 'not everything was checked'
     does_not_say 'no findings'
+    exits 3 "$coalmine" check -o junit gone/
+    says '<testsuites tests="1" failures="1">'
+    does_not_say 'without findings'
+    exits 3 "$coalmine" check -o tap gone/
+    says 'not ok 1 - not everything was checked'
+    does_not_say 'without findings'
 }
 
 run_cases

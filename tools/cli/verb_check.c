@@ -148,11 +148,10 @@ static bool fails(const struct findings *r, const char *fail_on)
     return strcmp(fail_on, "info") == 0 && has_failing_info(r);
 }
 
-/* `piped`: standard input, or NULL. `is_partial`: a path could not be read. */
+/* `piped`: standard input, or NULL. */
 static void print_results(struct check *c, const struct args *args, enum check_format format,
-                          FILE *piped, bool is_partial)
+                          FILE *piped)
 {
-    const struct findings *r = check_findings(c);
     const char *color = args_get(args, "color", "auto");
     bool colored =
         strcmp(color, "always") == 0 ||
@@ -169,10 +168,7 @@ static void print_results(struct check *c, const struct args *args, enum check_f
     if (!args_has(args, "quiet")) {
         if (format == FORMAT_TEXT)
             check_counts(c, &out);
-        if (is_partial && r->errors + r->warnings + r->infos == 0)
-            strbuf_adds(&out, "not everything was checked, because a path could not be read");
-        else
-            check_summary(c, &out);
+        check_summary(c, &out);
         fprintf(format == FORMAT_TEXT || format == FORMAT_GITHUB ? stdout : stderr, "%s\n",
                 strbuf_str(&out));
         fflush(stdout);
@@ -270,8 +266,10 @@ static int check_inputs(struct check *c, const struct args *args, struct named_p
         inputs_release(&in);
         return EXIT_WORLD;
     }
+    if (in.failed)
+        check_mark_partial(c);
     check_finish(c);
-    print_results(c, args, format, piped, in.failed);
+    print_results(c, args, format, piped);
     fflush(stdout);
     if (check_missed_all_canaries(c)) {
         fprintf(stderr, "coalmine check: a Canary%s was left out, and none was checked\n",

@@ -82,6 +82,11 @@ static void tally(struct check *c)
     r->dropped = c->dropped;
 }
 
+void check_mark_partial(struct check *c)
+{
+    c->result.is_partial = true;
+}
+
 void check_finish(struct check *c)
 {
     if (!cross_finish(c->cross, c))

@@ -4,6 +4,8 @@
 #include "adapters/base/quote.h"
 #include "tools/check/internal.h"
 
+#define PARTIAL "not everything was checked, because a path could not be read"
+
 static const char *const severity_names[] = {"error", "warning", "info"};
 static const char *const group_names[] = {"schema", "policy"};
 
@@ -236,20 +238,33 @@ static void write_junit_case(const struct finding *f, struct strbuf *out)
     strbuf_addf(out, "</%s>\n    </testcase>\n", fails ? "failure" : "skipped");
 }
 
+/* Count the cases of JUnit and TAP: each finding, an unreadable path, or else one that passes. */
+static size_t case_count(const struct check *c)
+{
+    const struct findings *r = check_findings(c);
+
+    return r->count + (r->is_partial || r->count == 0);
+}
+
 static void write_junit(const struct check *c, struct strbuf *out)
 {
     const struct findings *r = check_findings(c);
-    size_t cases = r->count ? r->count : 1, skipped = r->infos + r->known;
+    const size_t cases = case_count(c), skipped = r->infos + r->known;
+    const size_t failures = r->errors + r->warnings + r->is_partial;
 
     strbuf_addf(
         out,
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites tests=\"%zu\" failures=\"%zu\">\n"
         "  <testsuite name=\"coalmine check\" tests=\"%zu\" failures=\"%zu\" skipped=\"%zu\" "
         "errors=\"0\">\n",
-        cases, r->errors + r->warnings, cases, r->errors + r->warnings, skipped);
+        cases, failures, cases, failures, skipped);
     for (size_t i = 0; i < r->count; i++)
         write_junit_case(&r->items[i], out);
-    if (r->count == 0)
+    if (r->is_partial)
+        strbuf_adds(out, "    <testcase classname=\"coalmine\" name=\"paths\">\n"
+                         "      <failure message=\"" PARTIAL "\" type=\"error\"/>\n"
+                         "    </testcase>\n");
+    else if (r->count == 0)
         strbuf_addf(
             out, "    <testcase classname=\"coalmine\" name=\"%zu documents without findings\"/>\n",
             check_document_count(c));
@@ -262,9 +277,7 @@ static void write_tap(const struct check *c, struct strbuf *out)
 {
     const struct findings *r = check_findings(c);
 
-    strbuf_addf(out, "TAP version 13\n1..%zu\n", r->count ? r->count : 1);
-    if (r->count == 0)
-        strbuf_addf(out, "ok 1 - %zu documents without findings\n", check_document_count(c));
+    strbuf_addf(out, "TAP version 13\n1..%zu\n", case_count(c));
     for (size_t i = 0; i < r->count; i++) {
         const struct finding *f = &r->items[i];
         bool ok = f->known || f->severity == SEVERITY_INFO;
@@ -286,6 +299,10 @@ static void write_tap(const struct check *c, struct strbuf *out)
             strbuf_adds(out, "  ...\n");
         }
     }
+    if (r->is_partial)
+        strbuf_addf(out, "not ok %zu - " PARTIAL "\n", r->count + 1);
+    else if (r->count == 0)
+        strbuf_addf(out, "ok 1 - %zu documents without findings\n", check_document_count(c));
 }
 
 /* ---- GitHub workflow commands ---- */
@@ -384,6 +401,10 @@ void check_summary(const struct check *c, struct strbuf *out)
 {
     const struct findings *r = check_findings(c);
 
+    if (r->is_partial && r->errors + r->warnings + r->infos == 0) {
+        strbuf_adds(out, PARTIAL);
+        return;
+    }
     if (r->errors + r->warnings + r->infos == 0)
         strbuf_adds(out, "no findings");
     else {
