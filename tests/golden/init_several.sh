@@ -107,23 +107,24 @@ test_a_second_run_writes_only_the_missing_canaries() {
     exits 3 "$coalmine" init deploy
     says '! web, cart, pay: it has a Canary'
     service mail 2 >deploy/mail.yaml
-    exits 0 "$coalmine" init deploy
+    exits 1 "$coalmine" init deploy
     equals "$(targets "$out")" mail
-    says 'do not replace their file'
+    says 'The output lacks the Canaries that you have'
 }
 test_the_refit_of_the_manual_loses_no_canary_after_a_deployment_is_added() {
-    refit() { "$coalmine" init deploy/ >canary.new && mv canary.new deploy/canary.yaml; }
-    mkdir deploy
-    service web 4 >deploy/web.yaml
-    exits 0 refit
-    service cart 2 >deploy/cart.yaml
-    exits 1 refit
-    says 'does not replace deploy/canary.yaml'
-    equals "$(targets deploy/canary.yaml), $(targets canary.new)" 'web, cart'
-    render() { template=yes three && printf -- '---\n# Source: %s\n' "$1" && cat deploy/canary.yaml; }
-    exits 1 "$coalmine" init - < <(render shop/templates/canary.yaml)
-    exits 0 "$coalmine" init - < <(render shop/templates/canaries.yaml)
-    exits 0 "$coalmine" init - < <(render shop/charts/web/templates/canary.yaml)
+    from_folder() { "$coalmine" init deploy/ >canary.new && mv canary.new "$file"; }
+    from_pipe() { awk 'FNR == 1 { print "---" } 1' deploy/* | "$coalmine" init - >canary.new && mv canary.new "$file"; }
+    for file in deploy/canary.yaml deploy/web-canary.yaml deploy/canaries.yaml; do
+        for refit in from_folder from_pipe; do
+            rm -rf deploy && mkdir deploy
+            service web 4 >deploy/web.yaml
+            exits 0 $refit
+            service cart 2 >deploy/cart.yaml
+            exits 1 $refit
+            says 'does not replace their file'
+            equals "$(targets "$file"), $(targets canary.new)" 'web, cart'
+        done
+    done
 }
 test_the_guide_for_kustomize_keeps_its_canaries_after_a_deployment_is_added() {
     page_commands "$root/docs/guides/many-services.md" 'With Kustomize' | sed '/^cat /,$d' >step

@@ -215,27 +215,6 @@ static bool has_any_canary(const struct init *in)
     return false;
 }
 
-/*
- * Return the file canary.yaml if a Deployment's Canary is in it, or NULL. The manual's refit moves
- * the output over that file after exit 0. It does not touch a subchart.
- */
-static const char *file_of_refit(const struct init *in)
-{
-    for (size_t i = 0; i < in->deployment_count; i++) {
-        const struct object *canary = canary_of_deployment(&in->all, in->deployments[i]);
-
-        if (!canary || (canary->template_file && strstr(canary->template_file, "/charts/")))
-            continue;
-
-        const char *path = or_default(canary->template_file, canary->file);
-        const char *slash = strrchr(path, '/');
-
-        if (text_starts(slash ? slash + 1 : path, "canary.y"))
-            return path;
-    }
-    return nullptr;
-}
-
 /* Print the Canaries, and to stderr their summary and advice. Returns an exit code. */
 static int print_all(const struct several *s)
 {
@@ -257,16 +236,13 @@ static int print_all(const struct several *s)
               stderr);
     if (apps.count == 0) /* `&& mv` must not empty the user's file */
         return s->has_warned || s->saved_count > 0 ? EXIT_NO : EXIT_INPUT;
-    if (has_any_canary(s->in))
-        fputs("The output lacks the Canaries that you have, so do not replace their file.\n",
-              stderr);
     print_written(s, apps);
-    if (!file_of_refit(s->in))
+    if (!has_any_canary(s->in))
         return EXIT_YES;
-    fprintf(stderr,
-            "\ninit exits with 1, so that `&& mv` does not replace %s. Add the output to your "
-            "manifests yourself, or refit with --name.\n",
-            file_of_refit(s->in));
+    /* A refit moves the output over a file after exit 0, and init cannot see which file. */
+    fputs("\nThe output lacks the Canaries that you have. init exits with 1, so that `&& mv` does "
+          "not replace their file. Append the output to your manifests, or refit with --name.\n",
+          stderr);
     return EXIT_NO;
 }
 
