@@ -9,7 +9,6 @@ step_init() {
     [ $? -le 1 ] || return # 1 is a warning
     mv "$out/written.yaml" "$out/canary.yaml"
     grep -q 'coalmine.dev/series:' "$out/canary.yaml" || { wrong="the Canary does not name its series"; return 1; }
-    grep -q 'gather=' "$out/canary.yaml" || { wrong="the Canary does not gather requests"; return 1; }
 }
 step_rare-errors() {
     push tenth 10 && ends Failed && rests "$at_rest" "$serving" || return

@@ -130,7 +130,7 @@ old=$!
 pids+=("$old")
 { chart 1 && canary web kubernetes "iterations: 100"; } | apply
 phase_of 300 web Initialized
-[ "$(copies)" -gt 0 ] || { echo "skipped $ns: $("$last" --version) makes no copies to upgrade"; exit 77; }
+[ "$(copies)" -gt 0 ] || fail "$("$last" --version) has made no copies to upgrade"
 chart 2 | apply
 phase_of 120 web Progressing
 before=$(coverage)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# The load tester's chart is upgraded from 0.19.0, before and after the operator, and the cluster's own controller fills the key's Secret.
+# The load tester refuses unsigned calls, and the cluster's own controller fills the Secret of its key.
 # The load tester runs as a process with its Deployment's arguments. The API server reaches it at a pod's address, so this needs
-# tests/cluster/netns. The upgrade runs while 0.19.0 is the last release; LAST_RELEASE names its binary, or Git's history has it.
+# tests/cluster/netns.
 # shellcheck source=tests/cluster/drive.sh
 . "$(dirname "$0")/../drive.sh"
 # shellcheck source=../../support/page.sh
@@ -9,12 +9,6 @@
 export KUBECONFIG=$config
 skip() { echo "skipped $ns: $*"; exit 77; }
 [ "$(ip -o route get 10.128.0.7 2>/dev/null | cut -d' ' -f1)" = local ] || skip "pods have no addresses outside tests/cluster/netns"
-upgrades=false
-if [ "$("$root/scripts/last-release" --version)" = 0.19.0 ]; then
-    upgrades=true
-    last=${LAST_RELEASE:-$("$root/scripts/build-last-release")} || skip "the last release cannot be built"
-    git -C "$root" archive "$("$root/scripts/last-release")" charts crds | tar -x -C "$dir" || skip "Git lacks the last release"
-fi
 port=$("$cluster/free_port") tester='' operator='' operator_words=()
 # curl takes every name below localhost for loopback, and the dashboard takes this one for a Service.
 url=http://signing.localhost:$port
@@ -22,28 +16,26 @@ url=http://signing.localhost:$port
 chart() { helm upgrade --install loadtester "$@" -n "$ns"; } # FOLDER [OPTION]...
 key() { get secret loadtester-key '{.data.token}' | base64 -d; }
 has_key() { [ -n "$(key)" ]; }
-start_tester() { # BINARY: as the kubelet would
+start_tester() { # as the kubelet would
     local -a args
     # A Deployment's old pod serves until the new one does. Here they share a port, so the operator stops meanwhile.
     [ -z "$tester" ] || { stop "$operator"; stop "$tester"; }
     readarray -t args < <(get deployment loadtester '{range .spec.template.spec.containers[0].args[*]}{@}{"\n"}{end}')
-    if [[ ${args[*]} = *--key-file* ]]; then
-        await 60 "the cluster fills the Secret" has_key
-        key >"$dir/token"
-    fi
+    await 60 "the cluster fills the Secret" has_key
+    key >"$dir/token"
     args=("${args[@]/--port=8080/--port=$port}")
-    "$1" loadtester "${args[@]/\/etc\/coalmine\/key/$dir}" >>"$dir/loadtester.log" 2>&1 &
+    "$build/coalmine" loadtester "${args[@]/\/etc\/coalmine\/key/$dir}" >>"$dir/loadtester.log" 2>&1 &
     tester=$!
     pids+=("$tester")
     await 60 "the load tester's port" curl -sf --noproxy '*' "$url/healthz"
     [ ${#operator_words[@]} = 0 ] || start_operator "${operator_words[@]}"
 }
-start_operator() { # BINARY [OPTION]...
+start_operator() { # [OPTION]...
     [ -z "$operator" ] || stop "$operator" 2>/dev/null
     operator_words=("$@")
     local own_port
     own_port=$("$cluster/free_port")
-    "$1" operator --kubeconfig "$mine" --mesh-provider kubernetes --metrics-server "$PROMETHEUS" --port "$own_port" "${@:2}" 2>>"$dir/operator.log" &
+    "$build/coalmine" operator --kubeconfig "$mine" --mesh-provider kubernetes --metrics-server "$PROMETHEUS" --port "$own_port" "$@" 2>>"$dir/operator.log" &
     operator=$!
     pids+=("$operator")
     await 60 "the operator's port" curl -sf --noproxy '*' "http://127.0.0.1:$own_port/healthz"
@@ -58,52 +50,10 @@ from_another_pod() { # PATH
 }
 rights "$ns" --set 'providers={kubernetes}' --set ui.enabled=true --set ui.login.container.name=login --set 'ui.login.groups={approvers}'
 dashboard=127.0.0.1:$("$cluster/free_port")
-start_new_operator() {
-    start_operator "$build/coalmine" --namespace "$ns" --ui-address "$dashboard" --ui-user-header X-Forwarded-User
-}
 
-if $upgrades; then
-    chart "$dir/charts/loadtester" >/dev/null || fail "helm install of 0.19.0"
-    start_tester "$last"
-    start_operator "$last" --namespace "$ns"
-    application own rollout 9999 | apply
-    phase_of 300 own Initialized
-    push own app:2
-    await 300 "a test runs" test -e "$dir/own.ran"
-    want "a command of another pod under 0.19.0" 200 from_another_pod /
-    runs_a_test() { # WHEN
-        rm -f "$dir/own.ran"
-        await 120 "a test runs $1" test -e "$dir/own.ran"
-    }
-
-    # The load tester first.
-    for values in --reset-values --reuse-values --reset-then-reuse-values; do
-        ! chart "$root/charts/loadtester" $values >"$dir/refusal" 2>&1 || fail "the first upgrade with $values needs no choice"
-        await 10 "the refusal names the value" grep -q allowUnsigned=false "$dir/refusal"
-    done
-    chart "$root/charts/loadtester" --set allowUnsigned=true >/dev/null || fail "helm upgrade with allowUnsigned"
-    start_tester "$build/coalmine"
-    runs_a_test "under the old operator"
-    ok "the first upgrade is refused, and with allowUnsigned the old operator is served"
-
-    # The operator first.
-    helm rollback loadtester 1 -n "$ns" >/dev/null || fail "helm rollback"
-    start_tester "$last"
-    start_new_operator
-    runs_a_test "in the old load tester"
-    step=$(grep -o 'helm upgrade loadtester [^`]*' "$root/docs/operations/older-versions.md") || fail "the manual has no step"
-    (cd "$root" && eval "${step/-n test/-n $ns}") >/dev/null || fail "$step"
-    start_tester "$build/coalmine"
-    runs_a_test "with a signature"
-    kn patch canary own --type merge -p '{"spec": {"analysis": {"iterations": 2}}}' >/dev/null
-    phase_of 300 own Succeeded
-    want "failed tests" 0 grep -c 'Halt own' "$dir/operator.log"
-    ok "a release passes through both upgrades without a failed check"
-else
-    chart "$root/charts/loadtester" >/dev/null || fail "helm install"
-    start_tester "$build/coalmine"
-    start_new_operator
-fi
+chart "$root/charts/loadtester" >/dev/null || fail "helm install"
+start_tester
+start_operator --namespace "$ns" --ui-address "$dashboard" --ui-user-header X-Forwarded-User
 want "a command of another pod" 401 from_another_pod /
 want "a gate of another pod" 401 from_another_pod /gate/open
 before=$(key)
@@ -166,7 +116,7 @@ ok "curl in the load tester's pod opens the gate"
 
 home=$ns ns=$ns-other
 k create namespace "$ns" >/dev/null
-start_operator "$build/coalmine" --namespace "$ns"
+start_operator --namespace "$ns"
 application guest pre-rollout 1 | apply
 phase_of 300 guest Initialized
 push guest app:2
@@ -175,7 +125,7 @@ await 300 "the release is held" is_held_for cmd.namespaceRegexp
 [ ! -e "$dir/guest.ran" ] || fail "another namespace has run a command"
 ns=$home
 chart "$root/charts/loadtester" --set "cmd.namespaceRegexp=^$ns(-other)?\$" >/dev/null || fail "helm upgrade with an expression"
-start_tester "$build/coalmine"
+start_tester
 ns=$home-other
 phase_of 300 guest Succeeded
 [ -e "$dir/guest.ran" ] || fail "the test has not run"
