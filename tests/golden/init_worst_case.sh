@@ -21,6 +21,15 @@ test_it_covers_the_waits_for_requests() {
     done
 }
 
+test_the_default_of_status_wait_covers_them_too() {
+    local timeout
+    exits 0 "$coalmine" status --help
+    timeout=$(sed -n 's/.*--timeout=.*(default: \([0-9hms]*\)).*/\1/p' "$out")
+    exits 0 "$coalmine" init "$root/tests/golden/init/istio.yaml" --name web
+    cp "$out" canary.yaml
+    covers "$(seconds "$timeout")" canary.yaml
+}
+
 test_without_a_metric_the_timeout_allows_for_one() {
     local advised timeout
     exits 0 "$coalmine" init "$root/docs/guides/shop/app.yaml" --in-place

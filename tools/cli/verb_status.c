@@ -555,7 +555,7 @@ const struct verb verb_status = {
             {.name = "watch", .letter = 'w'},
             {.name = "wait"},
             {.name = "version", .value = "VALUE", .fallback = "the target's version at the call"},
-            {.name = "timeout", .value = "DURATION", .fallback = "1h"},
+            {.name = "timeout", .value = "DURATION", .fallback = STATUS_WAIT_TIMEOUT},
             {.name = "namespace",
              .letter = 'n',
              .value = "NAME",

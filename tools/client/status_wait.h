@@ -4,6 +4,9 @@
 
 #include "tools/args/args.h"
 
+/* The default of --timeout. It covers the waits of a quiet service for its requests. */
+#define STATUS_WAIT_TIMEOUT "4h"
+
 /*
  * Wait for the verdict on the version of each selected Canary, or for the first rejection. Progress
  * goes to stderr, and the verdicts to stdout. Returns the exit code.
