@@ -102,7 +102,7 @@ START_TEST(the_record_of_each_life_replays_identically)
     fputs(strbuf_str(&f.wrong), stdout);
     fflush(stdout);
     ck_assert_msg(f.wrong.len == 0, "the records above are wrong");
-    /* Some lives lose writes, or change things behind the operator's back. */
+    /* Some lives change routes or targets behind the operator's back, or restart it in a group. */
     ck_assert(pattern || (f.ticks > 0 && 3 * f.not_comparable < f.releases));
     strbuf_release(&f.wrong);
     globfree(&lives);
@@ -110,9 +110,32 @@ START_TEST(the_record_of_each_life_replays_identically)
 }
 END_TEST
 
+/* Nothing but the record's own answers and specs has moved these releases. */
+static const char *const comparable_lives[] = {
+    "tests/swarm/second-deploys/released-while-promoting.yaml", /* deployed in the installation */
+    "tests/swarm/commands/backup-of-an-abort.yaml",
+    "tests/swarm/api-faults/status-refused.yaml",
+    "tests/swarm/edits/test-edited-after-bad-results.yaml",
+};
+
+START_TEST(the_unchanged_canary_reproduces_the_ending)
+{
+    struct swarm *from = swarm_new();
+    struct findings f = {};
+
+    ck_assert_ptr_nonnull(from);
+    record_life(from, comparable_lives[_i], &f);
+    ck_assert_uint_gt(f.releases, 0);
+    ck_assert_msg(f.not_comparable == 0, "%s is not comparable", f.life);
+    strbuf_release(&f.wrong);
+    swarm_free(from);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("recorded lives", .timeout_s = 3600),
     TEST_TIMES(the_record_of_each_life_replays_identically, PARTS),
+    TEST_EACH(the_unchanged_canary_reproduces_the_ending, comparable_lives),
 };
 
 int main(void)
