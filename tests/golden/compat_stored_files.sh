@@ -52,11 +52,13 @@
 #   history-0.19.0.db  coalmine audit tests/golden/stored/history-0.19.0.yaml --prometheus URL --since 26h; and --incident for a deploy and an outage
 # Of 0.19.0:
 #   run-and-sweep-0.19.0.db  the commands of 0.18.1, and the comparison of 0.17.0
-#   run-0.20.0.db            coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db
 #   audit-0.19.0.db          the audit of 0.17.3
 #   incident-and-series-0.19.0.tar.gz  that deploy with --save, and `coalmine init --save-series` for two healthy days of `web`
 #   routed-, pods- and in-place-0.19.0.jsonl  what its operator left in `coalmine cluster` at 20 %, for tests/unit/test_release_upgrade.c
 #   quotes-0.19.0.db         a flight record, for tests/unit/test_ui_hide.c
+# Of 0.20.0:
+#   run-0.20.0.db            coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db
+#   gather-, policies-, deleted- and denied-0.20.0.jsonl  what its operator left in `coalmine cluster`, for tests/unit/test_release_upgrade.c
 # Of 0.20.0, which fetched only the newest 30 deploys; the service is like `failing` of tests/sources/audit_busy_month.sh:
 #   month-0.20.0.db  coalmine audit tests/golden/stored/month-0.20.0.yaml --prometheus URL --runs 1000 --db, and a sweep of four settings
 # And an audit with the tables of 0.5.1:

@@ -187,6 +187,76 @@ START_TEST(a_release_that_gathers_takes_its_next_step_and_waits_there)
 }
 END_TEST
 
+#define STOPPED_AT_MS INT64_C(1799520215000) /* 2027-01-09T18:43:35Z, after the next three */
+
+/* The deploy has changed the label `version`, and the copies have followed their sources to v2. */
+static const struct mode copied = {"tests/golden/stored/policies-0.20.0.jsonl", "podinfo-primary"};
+
+static void expect_copy_to_select_the_primary(const char *group, const char *plural,
+                                              const char *selector)
+{
+    const cJSON *copy = simkube_get(w.k, group, plural, "test", "podinfo-primary");
+
+    ck_assert_str_eq(shown(json_at(copy, "spec", selector, nullptr)),
+                     "{\"matchLabels\":{\"app\":\"podinfo-primary\"}}");
+    ck_assert_ptr_null(simkube_get(w.k, group, plural, "test", "podinfo-podinfo-primary"));
+}
+
+START_TEST(copies_of_policies_are_repaired_under_their_names)
+{
+    take_over(&copied, STOPPED_AT_MS);
+    /* The sources had been edited, but a loaded object has generation 1. */
+    opworld_patch(&w, "/apis/networking.k8s.io/v1/namespaces/test/networkpolicies/podinfo",
+                  "{\"spec\": {\"policyTypes\": [\"Ingress\"]}}");
+    opworld_patch(&w, "/apis/policy/v1/namespaces/test/poddisruptionbudgets/podinfo",
+                  "{\"spec\": {\"maxUnavailable\": 2}}");
+    w.metric = 50;
+    run_until("Failed");
+    expect_only_ten_pods_of(&copied, "podinfo:1");
+    expect_copy_to_select_the_primary("networking.k8s.io", "networkpolicies", "podSelector");
+    expect_copy_to_select_the_primary("policy", "poddisruptionbudgets", "selector");
+}
+END_TEST
+
+/* The Canary was deleted after an abort. Only the note on its primary knows that. */
+static const struct mode deleted = {"tests/golden/stored/deleted-0.20.0.jsonl", "podinfo"};
+
+static const char *app_of_service(void)
+{
+    return json_text(json_at(get(&RESOURCE_SERVICE, "podinfo"), "spec", "selector", nullptr),
+                     "app");
+}
+
+START_TEST(a_deletion_keeps_the_aborted_version_off_until_the_next_deploy)
+{
+    take_over(&deleted, STOPPED_AT_MS);
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert_str_eq(app_of_service(), "podinfo-primary");
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert_str_eq(app_of_service(), "podinfo");
+    expect_only_ten_pods_of(&deleted, "podinfo:3");
+}
+END_TEST
+
+/* The release waits, because the namespace of its AlertProvider is not shared. */
+static const struct mode denied = {"tests/golden/stored/denied-0.20.0.jsonl", "podinfo-primary"};
+
+START_TEST(a_denied_release_waits_until_its_cause_is_gone)
+{
+    apply("{apiVersion: v1, kind: Namespace, metadata: {name: ops}}");
+    apply("{apiVersion: flagger.app/v1beta1, kind: AlertProvider, metadata: {name: chat, "
+          "namespace: ops}, spec: {type: slack, secretRef: {name: chat}}}");
+    take_over(&denied, STOPPED_AT_MS);
+    run_until("Progressing");
+    ck_assert(!opworld_events_hold(&w, "canary weight 40"));
+    opworld_patch(&w, CANARY, "{\"spec\": {\"analysis\": {\"alerts\": null}}}");
+    run_until("Succeeded");
+    ck_assert(!opworld_events_hold(&w, "canary weight 20"));
+    expect_only_ten_pods_of(&denied, "podinfo:2");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("from 0.16.1", .setup = upgrade, .teardown = teardown),
     TEST(the_release_continues_at_its_next_step),
@@ -198,6 +268,9 @@ static const struct test tests[] = {
     TEST_EACH(a_bad_version_leaves_all_pods_to_the_old_one, modes),
     GROUP("from 0.20.0", .setup = setup, .teardown = teardown),
     TEST(a_release_that_gathers_takes_its_next_step_and_waits_there),
+    TEST(copies_of_policies_are_repaired_under_their_names),
+    TEST(a_deletion_keeps_the_aborted_version_off_until_the_next_deploy),
+    TEST(a_denied_release_waits_until_its_cause_is_gone),
 };
 
 int main(void)
