@@ -3,6 +3,7 @@
 
 #include "engine/counted_clock.h"
 #include "engine/judge_edit.h"
+#include "engine/metric_judge.h"
 #include "engine/request_waits.h"
 #include "tests/support/suite.h"
 
@@ -147,6 +148,17 @@ START_TEST(a_start_in_the_future_leaves_the_plain_bounds)
 }
 END_TEST
 
+START_TEST(a_pass_in_a_sweep_keeps_the_time_of_a_long_step)
+{
+    start(GATHERS, LATENCY, 50);
+    clock_hold(&clock_of_release, states, &spec, START_MS, START_MS + 30 * MINUTE_MS);
+    ck_assert(metric_passes_at_once(&metrics[0].judge, &states[0], 1000));
+    ck_assert_int_eq(
+        clock_read(&clock_of_release, &states[0], &spec, &metrics[0], START_MS + HOUR_MS).held_ms,
+        30 * MINUTE_MS);
+}
+END_TEST
+
 /* ---- the longest wait ---- */
 
 /* Each wait takes its limit less the one interval that its check would take anyway. */
@@ -209,6 +221,7 @@ static const struct test tests[] = {
     TEST(an_edit_keeps_a_state_only_for_the_same_metric_and_test),
     TEST(a_forgiven_result_uses_up_only_its_own_requests),
     TEST(a_start_in_the_future_leaves_the_plain_bounds),
+    TEST(a_pass_in_a_sweep_keeps_the_time_of_a_long_step),
     GROUP("longest wait"),
     TEST_EACH(the_longest_wait_adds_up_each_start_of_the_clock, longests),
     TEST_TIMES(the_clock_never_exceeds_the_longest_wait, 40),
