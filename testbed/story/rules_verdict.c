@@ -97,6 +97,14 @@ void note_counts_from(const struct stage *s, struct watched *w, const struct sto
     struct check_facts *c = &w->checks;
     const bool gathers_again = a->gather_ms > 0 && has_all_users && !c->has_all_users;
 
+    if (failed < c->failed) { /* another release has begun */
+        c->may_have_errors = c->has_errors = c->waits_long = false;
+        c->overtime_ms = 0;
+    } else if (failed > c->failed) {
+        if (c->waits_long && c->counts_from_ms > 0)
+            c->overtime_ms += most(stage_now(s) - c->counts_from_ms - REQUESTS_WAIT_MS, 0);
+        c->waits_long = c->has_errors;
+    }
     if (json_int(status, "canaryWeight", 0) == 0 && json_int(status, "iterations", 0) == 0)
         c->counts_from_ms = 0;
     else if (c->counts_from_ms == 0 || failed > c->failed || gathers_again)
@@ -108,7 +116,9 @@ void note_counts_from(const struct stage *s, struct watched *w, const struct sto
 /* How long after the first step or the last failed check a check may still wait for requests. */
 static ms_t wait_limit_ms(const struct watched *w, const struct story_asked *a)
 {
-    const ms_t usual_ms = w->checks.failed > 0 ? LONG_WAIT_MS : REQUESTS_WAIT_MS;
+    const struct check_facts *c = &w->checks;
+    const ms_t long_ms = c->failed > 0 && c->may_have_errors ? LONG_WAIT_MS - c->overtime_ms : 0;
+    const ms_t usual_ms = most(long_ms, REQUESTS_WAIT_MS);
 
     if (a->gather_ms == 0)
         return usual_ms;
@@ -300,10 +310,15 @@ static bool hear_metric(struct stage *s, struct watched *w, const struct story_a
     const bool may_fail = r->kind == READING_NONE
                               ? !is_empty_by_chance(s, w, r)
                               : r->kind == READING_VALUE && quality != QUALITY_GOOD;
+    bool must_fail;
 
     note_outage(s, w, metric, quality == QUALITY_BAD);
-    count_check(s, w, a, may_fail,
-                quality == QUALITY_BAD && is_enough && !warms_up && !may_excuse_outage(s, w, a));
+    must_fail = quality == QUALITY_BAD && is_enough && !warms_up && !may_excuse_outage(s, w, a);
+    count_check(s, w, a, may_fail, must_fail);
+    if (r->kind == READING_VALUE && strstr(r->metric, "-rate")) {
+        w->checks.may_have_errors |= may_fail;
+        w->checks.has_errors |= must_fail && counts_requests(s, w, metric);
+    }
     w->checks.is_inexact |=
         may_fail && (!starts_with(judge, "threshold") || strstr(judge, "disaster="));
     w->checks.is_empty = r->kind == READING_NONE;

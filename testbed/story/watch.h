@@ -201,6 +201,9 @@ struct check_facts {
     ms_t shared_ms;     /* since when both versions have been out of bounds; 0 = they are not */
     int64_t failed;  /* the status's failed checks, when `counts_from_ms` was set */
     ms_t counts_from_ms; /* the first step, or the last failed check; 0 = no step was taken */
+    bool may_have_errors, has_errors; /* errors may have failed a check, or must have */
+    bool waits_long;                  /* `has_errors`, when `counts_from_ms` was set */
+    ms_t overtime_ms;                 /* how much of that longer wait is used up */
 };
 
 /* The canary's last shares of the users (traffic.c). */

@@ -397,8 +397,7 @@ void plot_draw(const struct target *t, const struct proof *proof, struct rng *rn
     draw_event(&w, release_ms);
 
     /* A claim's time may be too long to wait for, and then the life ends after its last entry. */
-    ret_plot->until_ms =
-        most(ret_plot->until_ms, w.entries[w.count - 1].at_ms + 10 * interval_ms);
+    ret_plot->until_ms = most(ret_plot->until_ms, w.entries[w.count - 1].at_ms + 10 * interval_ms);
 
     strbuf_addf(out, "life: v1\nuntil: %lldms\n", (long long)ret_plot->until_ms);
     /* The other rules of the bench assume metrics, and webhooks that are quick. */
