@@ -96,11 +96,25 @@ static bool steps_to_all_users(const struct spec *spec)
     return count_steps(spec) > 1 && pace_gives_all_users(spec, pace_last_weight(spec), false);
 }
 
+/* The check that reaches the threshold ends the release, so no wait follows it. */
+static int64_t failures_before_end(const struct spec *spec, int32_t failed_checks)
+{
+    return most(least(failed_checks, spec->analysis.threshold - 1), 0);
+}
+
+/* The most results that tests can forgive in a release. */
+static int64_t forgiven_results(const struct spec *spec, const struct reasons *r, int64_t failures)
+{
+    if (r->forgiven <= 1)
+        return 0;
+    return sum(counted_checks_to_last(spec) + pace_watch_checks(spec),
+               product(failures + 1, r->forgiven));
+}
+
 struct request_waits request_waits_longest(const struct spec *spec, int32_t failed_checks)
 {
     const struct reasons r = reasons_of(spec);
-    /* The check that reaches the threshold ends the release, so no wait follows it. */
-    const int64_t failures = most(least(failed_checks, spec->analysis.threshold - 1), 0);
+    const int64_t failures = failures_before_end(spec, failed_checks);
     const int64_t starts = 1 + (spec->analysis.mirror && pace_has_weights(spec));
     const bool has_long_wait = may_wait_long(spec, &r, failed_checks);
     const ms_t window_ms = counted_longest_window_wait_ms(spec);
@@ -124,10 +138,19 @@ struct request_waits request_waits_longest(const struct spec *spec, int32_t fail
     if (r.warm_ms > 0) /* a value that the warm-up excuses starts its metric's wait again */
         add(&w, spec, pace_warms_up_again(spec) ? count_steps(spec) + (spec->watch_ms > 0) : 1,
             r.warm_ms);
-    if (r.forgiven > 1) /* each forgiven result is followed by a whole window */
-        add(&w, spec,
-            sum(counted_checks_to_last(spec) + pace_watch_checks(spec),
-                product(failures + 1, r.forgiven)),
-            window_ms);
+    /* Each forgiven result is followed by a whole window. */
+    add(&w, spec, forgiven_results(spec, &r, failures), window_ms);
     return w;
+}
+
+int64_t request_waits_unjudged_ticks(const struct spec *spec, int32_t failed_checks)
+{
+    const struct reasons r = reasons_of(spec);
+    const int64_t failures = failures_before_end(spec, failed_checks);
+    const int64_t forgiven = failed_checks > 0 ? forgiven_results(spec, &r, failures) : 0;
+
+    if (spec->skip_analysis || !counted_has_clock(spec) || !deviates(spec, JUDGED_OR_ENDED))
+        return 0;
+    return product(sum(pace_analysis_checks(spec) + failures, forgiven),
+                   spec_unjudged_checks(spec) - 1);
 }

@@ -20,6 +20,11 @@ struct request_waits {
  * the wait for a late store (engine/store_wait.h), come on top.
  */
 struct request_waits request_waits_longest(const struct spec *spec, int32_t failed_checks);
+/*
+ * The most ticks that such a release can spend without a result, after the clock has ended those
+ * waits. The progress deadline limits them, but it starts again with each result.
+ */
+[[nodiscard]] int64_t request_waits_unjudged_ticks(const struct spec *spec, int32_t failed_checks);
 /* The longest limit of one wait for requests after so many failed checks; 0 if none has a count. */
 [[nodiscard]] ms_t request_waits_limit_ms(const struct spec *spec, int32_t failed_checks);
 

@@ -118,6 +118,13 @@ struct clocked_wait clocked_in_release(const struct graph *g, int32_t failed_che
     return w;
 }
 
+ms_t clocked_unjudged_ms(const struct graph *g)
+{
+    const struct analysis_spec *an = &g->spec->analysis;
+
+    return times(request_waits_unjudged_ticks(g->spec, an->threshold), waiting_tick_ms(an));
+}
+
 static bool counts_after_warm_up(const struct spec *s)
 {
     for (uint32_t i = 0; i < s->analysis.metric_count; i++)

@@ -17,6 +17,8 @@ struct clocked_wait {
 
 /* In a whole release that has up to so many failed checks. */
 struct clocked_wait clocked_in_release(const struct graph *g, int32_t failed_checks);
+/* What checks without a result can add to any release, apart from those waits. */
+[[nodiscard]] ms_t clocked_unjudged_ms(const struct graph *g);
 /* Between two checks that pass or fail. */
 struct clocked_wait clocked_without_result(const struct graph *g);
 

@@ -202,6 +202,7 @@ void prove(const struct spec *spec, const struct prove_options *options, struct 
         if (ret_proof->claims[i].verdict == CLAIM_HOLDS)
             ret_proof->claims[i].verdict = CLAIM_UNDECIDED;
     ret_proof->flags_conflict = find_flags_conflict(&g);
+    ret_proof->unjudged_ms = clocked_unjudged_ms(&g);
     ret_proof->states = g.keys.count;
     ret_proof->moves = g.moves;
     ret_proof->incomplete = g.incomplete;

@@ -41,4 +41,22 @@ test_without_a_metric_the_timeout_allows_for_one() {
     (($(seconds "$timeout") >= advised)) || fail "the guide's $timeout is less than $advised seconds"
 }
 
+# With a request every few minutes, most checks have no result, and each of them makes a long step longer.
+test_prove_and_explain_cover_a_release_of_mostly_empty_checks() {
+    local took ends more
+    local analysis='interval: 1m, threshold: 1, stepWeights: [20, 50], metrics: [{name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}]'
+    local canary="apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/step-lengths: '20=30m,50=30m'}}"
+    echo "{$canary, spec: {provider: istio, targetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}, service: {port: 80}, analysis: {$analysis}}}" >canary.yaml
+    printf '%s\n' 'life: v1' "canary: {analysis: {$analysis}}" 'world: {traffic: 600}' 'timeline: [{at: 5m, deploy: v2}, {at: 6m5s, traffic: 1}]' \
+        'until: 12h' 'rules: []' "--- {$canary}" >life.yaml
+    exits 0 "$coalmine" simulate life.yaml
+    took=$(($(seconds "$(sed -n 's/.*Succeeded at \([0-9hms]*\).*/\1/p' "$out")") - 300))
+    exits 0 "$coalmine" explain canary.yaml
+    says 'Checks without requests can add up to 9h more' # 60 checks, each after nine empty ones
+    exits 0 "$coalmine" prove canary.yaml --mishaps 0
+    ends=$(seconds "$(sed -n 's/.*duration of any release.* at most \([0-9hms]*\).*/\1/p' "$out")")
+    more=$(seconds "$(sed -n 's/.*Checks without requests can add \([0-9hms]*\).*/\1/p' "$out")")
+    ((took > ends && took <= ends + more)) || fail "it took $took seconds, and prove says $ends and $more"
+}
+
 run_cases

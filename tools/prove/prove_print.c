@@ -201,6 +201,15 @@ static void add_row(struct strbuf *out, const struct claim_row *row, const struc
     add_remarks(out, c);
 }
 
+static void add_footnote(struct strbuf *out, const struct proof *proof)
+{
+    strbuf_adds(out, "\n  * Only while metrics are readable and have enough data.");
+    if (proof->unjudged_ms > 0 && proof->unjudged_ms != PROVE_ENDLESS)
+        strbuf_addf(out, " Checks without requests can add %s to a release.",
+                    duration_text(proof->unjudged_ms).text);
+    strbuf_addc(out, '\n');
+}
+
 /* Append a claim's sentence. Like a row, an undecided claim names minor waits only if `wide`. */
 static void add_sentence(struct strbuf *out, const struct claim *c, bool wide)
 {
@@ -408,7 +417,7 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
         strbuf_addc(out, '\n');
     }
     if (has_footnote)
-        strbuf_adds(out, "\n  * Only while metrics are readable and have enough data.\n");
+        add_footnote(out, &r->proof);
     if (r->flagger_breaks + r->flagger_changes > 0)
         add_flagger(out, r, style.all_rules);
     else if (r->knows_flagger && !r->flagger_is_incomplete)

@@ -51,6 +51,7 @@ void explain_request_waits(struct strbuf *out, const struct spec *spec)
 {
     const ms_t last_ms = explain_last_check_wait_ms(spec);
     const ms_t all_ms = request_waits_longest(spec, spec->analysis.threshold).ms;
+    const int64_t unjudged = request_waits_unjudged_ticks(spec, spec->analysis.threshold);
 
     if (!waits_for_requests(spec))
         return;
@@ -65,6 +66,8 @@ void explain_request_waits(struct strbuf *out, const struct spec *spec)
     if (spec->analysis.threshold > 1)
         add_waits_after_failure(out, spec);
     if (all_ms > last_ms)
-        strbuf_addf(out, "All waits for requests add up to %s at most.\n",
-                    duration_text(all_ms).text);
+        strbuf_addf(out, "These waits add up to %s at most.\n", duration_text(all_ms).text);
+    if (unjudged > 0 && unjudged < MS_NEVER / spec->analysis.interval_ms)
+        strbuf_addf(out, "Checks without requests can add up to %s more.\n",
+                    duration_text(unjudged * spec->analysis.interval_ms).text);
 }
