@@ -67,6 +67,17 @@ test_a_scenario_of_another_canary_does_not() {
 }
 
 # The objective is missed at 2 req/s. The same grid gets all runs with --set, which does not avoid the overlapping windows of CM204.
+# The race relies on this, when it leaves out the higher thresholds of a setting.
+test_a_higher_threshold_stops_no_more_bad_releases_and_costs_more() {
+    local options
+    repository Succeeded
+    for options in '--rps 0.2' '--rps 3' '--rps 3 --profile flagger-1.44'; do
+        # shellcheck disable=SC2086 # several options
+        exits 0 "$coalmine" sweep deploy $options --errors 3% --runs 200 --set analysis.threshold=2,3,5,8,12 -o json
+        jq -e '[.cells[].rollback.count] | . == (sort | reverse)' "$out"
+        jq -e '[.cells[].badRequests.mean] | . == sort and .[0] < .[-1]' "$out"
+    done
+}
 test_the_race_finds_what_all_runs_find() {
     local unwarned='def seconds: (.[:-1] | tonumber) * (if endswith("m") then 60 else 1 end);
         .settings[] | select([.set[]] | ((.[2] | seconds) / (.[0] | seconds) | ceil) < .[1])'
