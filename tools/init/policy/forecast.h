@@ -98,13 +98,20 @@ struct risk {
     double least, most;
 };
 struct risk forecast_risk(const struct app *app, const struct analysis *a, struct version v);
-/* The same for a version that has only errors. If the traffic is known, it is simulated. */
-struct risk forecast_risk_of_errors(const struct app *app, const struct analysis *a, double errors);
 /*
  * Estimate the chance of a rollback for errors alone. `more_errors` is the share of real requests
- * that the version fails in addition, at the usual traffic.
+ * that the version fails in addition, at the usual traffic. If the traffic is known, the releases
+ * are simulated.
  */
 struct risk forecast_error_risk(const struct app *app, const struct analysis *a,
                                 double more_errors);
+/*
+ * These two need fewer releases. Is a healthy version rolled back at most so often, and is one with
+ * this share of errors rolled back in at least CAUGHT_LEAST of its releases?
+ */
+bool forecast_spares_healthy(const struct app *app, const struct analysis *a, double stopped_most);
+bool forecast_catches(const struct app *app, const struct analysis *a, double errors);
+/* The same for errors as in forecast_error_risk(), with CATCH_ERRORS. */
+bool forecast_catches_objective(const struct app *app, const struct analysis *a);
 
 #endif

@@ -3,10 +3,13 @@
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/judge_spec.h"
 #include "engine/duration.h"
+#include "sim/stat.h"
 #include "tools/whatif/whatif.h"
 
 constexpr uint32_t RUNS_FOR_SHARE = 4000;
+constexpr uint32_t RUNS_FOR_SIDE = 250; /* at first; a close result gets four times as many */
 constexpr uint32_t RUNS_FOR_MEDIAN = 400;
+constexpr double WRONG_SIDE_CHANCE = 1e-4;
 
 static cJSON *metric_of_trial(const struct trial *t, const char *name, const char *side, int bound)
 {
@@ -102,9 +105,21 @@ static struct whatif_result run_trial(const struct trial *t, double errors, uint
     return r;
 }
 
-double trial_stopped(const struct trial *t, double errors)
+/* Check whether a share of `border` would hardly give so few or so many hits. */
+static bool is_clear_of(double border, uint64_t hits, uint64_t runs)
 {
-    return (double)run_trial(t, errors, RUNS_FOR_SHARE).rolled_back / RUNS_FOR_SHARE;
+    return stat_binomial_cdf(hits, runs, border) < WRONG_SIDE_CHANCE ||
+           stat_binomial_cdf(runs - hits, runs, 1 - border) < WRONG_SIDE_CHANCE;
+}
+
+double trial_stopped(const struct trial *t, double errors, double border)
+{
+    for (uint32_t runs = border > 0 ? RUNS_FOR_SIDE : RUNS_FOR_SHARE;; runs *= 4) {
+        const uint64_t stopped = run_trial(t, errors, runs).rolled_back;
+
+        if (runs >= RUNS_FOR_SHARE || is_clear_of(border, stopped, runs))
+            return (double)stopped / runs;
+    }
 }
 
 ms_t trial_waits_ms(const struct trial *t)

@@ -18,8 +18,11 @@ struct trial {
     double own_rps;   /* to the new version at any weight, such as probes */
 };
 
-/* Return the share of releases that is rolled back, if `errors` of their requests fail. */
-double trial_stopped(const struct trial *t, double errors);
+/*
+ * Return the share of releases that is rolled back, if `errors` of their requests fail. With a
+ * positive `border`, the share is only exact enough to tell on which side of that it lies.
+ */
+double trial_stopped(const struct trial *t, double errors, double border);
 /* Return how long the median flawless release waits for requests, or MS_NEVER if it fails. */
 ms_t trial_waits_ms(const struct trial *t);
 
