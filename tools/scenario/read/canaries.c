@@ -427,19 +427,20 @@ static struct target_draft target_in(struct manifests files, const struct docume
     return target;
 }
 
-/*
- * Find the Canary's target in the scenario's objects, or in the command's files if the scenario
- * has no objects. The pods belong to the scenario, even if another policy replaces its Canary.
- */
-struct target_draft draft_target(struct loader *l, const struct canary_draft *c)
+void find_targets(struct loader *l)
 {
-    struct manifests own;
+    /* Each addition drops the index, so all workloads are added before the first lookup. */
+    for (size_t i = 0; l->objects.count > 0 && i < l->canaries.count; i++)
+        take_workload(l, draft_at(l, i));
+    if (l->filed.count > 1 && !l->filed.by_name)
+        (void)objects_index(&l->filed);
+    for (size_t i = 0; i < l->canaries.count; i++) {
+        struct canary_draft *c = draft_at(l, i);
 
-    if (l->objects.count == 0)
-        return target_in(*l->options->files, c->chosen, c->spec);
-    take_workload(l, c);
-    own = own_files(l, c);
-    return target_in(own, object_at(l, c->document), c->spec);
+        c->target = l->objects.count == 0
+                        ? target_in(*l->options->files, c->chosen, c->spec)
+                        : target_in(own_files(l, c), object_at(l, c->document), c->spec);
+    }
 }
 
 /* ---- another Canary in place of the file's own ---- */
