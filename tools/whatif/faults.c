@@ -154,25 +154,33 @@ static int is_missed(const struct whatif_plan *plan, size_t setting, size_t rate
     return 0;
 }
 
+/* An outage needs other tables. A fault without traffic would make them without the history. */
+static bool can_share_tables(const struct fault *f, const struct last_table *usual)
+{
+    return f->change != lose_metrics && (f->change != test_nothing || usual->count > 0);
+}
+
 int faults_missed(const struct whatif_plan *plan, size_t setting, size_t rate, unsigned among,
                   bool first_only, unsigned *ret_missed)
 {
     /* The faults that short releases miss come first. */
     static const int order[FAULTS] = {4, 5, 6, 7, 3, 8, 2, 9, 1, 0, 10, 11};
-    struct last_table tables = {0};
+    struct last_table tables = {0}, others = {0};
+    struct last_table *usual = plan->tables ? plan->tables : &tables;
     struct whatif_plan sharing = *plan;
     unsigned set = 0;
     int rc = 0;
 
-    sharing.tables = &tables;
     for (int k = 0; rc == 0 && k < FAULTS && !(first_only && set); k++) {
         bool missed = false;
 
+        sharing.tables = can_share_tables(&faults[order[k]], usual) ? usual : &others;
         if (among >> order[k] & 1)
             rc = is_missed(&sharing, setting, rate, &faults[order[k]], &missed);
         set |= (unsigned)missed << order[k];
     }
     cell_drop_tables(&tables);
+    cell_drop_tables(&others);
     if (rc == 0)
         *ret_missed = set;
     return rc;

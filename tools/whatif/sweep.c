@@ -271,6 +271,7 @@ struct sweep {
     const struct whatif_plan *plan;
     struct whatif_result *results;
     size_t count, next;
+    size_t at_once; /* so many cells in a row go to one thread */
     uint32_t threads_per_cell;
     pthread_mutex_t lock;
     int rc;
@@ -282,6 +283,33 @@ static bool is_left_out(const struct whatif_plan *plan, size_t cell)
            plan->left_out[cell / (plan->grid->rps_count * plan->grid->error_count)];
 }
 
+/*
+ * Choose how many cells a thread takes at once. Those of one setting share their tables, so a
+ * thread takes them all, unless too few settings are left to keep the threads busy.
+ */
+static size_t cells_at_once(const struct whatif_plan *plan, uint32_t threads)
+{
+    const size_t per_setting = plan->grid->rps_count * plan->grid->error_count;
+    size_t settings = 0;
+
+    for (size_t cell = 0; cell < whatif_cell_count(plan->grid); cell += per_setting)
+        settings += !is_left_out(plan, cell);
+    return plan->shard_count == 1 && settings >= 2 * (size_t)threads ? per_setting : 1;
+}
+
+static int run_cells(const struct sweep *s, size_t first, struct last_table *last)
+{
+    int rc = 0;
+
+    for (size_t i = first; rc == 0 && i < first + s->at_once; i++) {
+        const size_t cell = i * s->plan->shard_count + s->plan->shard;
+
+        if (!is_left_out(s->plan, cell))
+            rc = run_cell(s->plan, cell, s->threads_per_cell, last, &s->results[i]);
+    }
+    return rc;
+}
+
 static void *sweep_work(void *ctx)
 {
     struct last_table last = {0};
@@ -289,17 +317,15 @@ static void *sweep_work(void *ctx)
 
     for (;;) {
         pthread_mutex_lock(&s->lock);
-        size_t i = s->next++;
+        size_t i = s->next;
         bool stop = i >= s->count || s->rc != 0;
+        s->next += s->at_once;
         pthread_mutex_unlock(&s->lock);
         if (stop) {
             cell_drop_tables(&last);
             return NULL;
         }
-        size_t cell = i * s->plan->shard_count + s->plan->shard;
-        int rc = is_left_out(s->plan, cell)
-                     ? 0
-                     : run_cell(s->plan, cell, s->threads_per_cell, &last, &s->results[i]);
+        int rc = run_cells(s, i, &last);
         pthread_mutex_lock(&s->lock);
         if (rc != 0 && s->rc == 0)
             s->rc = rc;
@@ -325,6 +351,7 @@ int whatif_run(const struct whatif_plan *plan, struct whatif_result **ret_result
     if (!plan->left_out && plan->best_s_max <= 0 && plan->precision <= 0)
         screen_expect_releases(plan->later_runs > 0 ? plan->runs + (s.count - 1) * plan->later_runs
                                                     : s.count * plan->runs);
+    s.at_once = cells_at_once(plan, threads);
     if (s.count < threads) { /* few cells: the threads share each */
         s.threads_per_cell = threads;
         threads = 1;
