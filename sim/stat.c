@@ -257,7 +257,7 @@ static double power(double x, uint64_t n)
     double product = 1;
 
     for (; n > 0; n >>= 1, x *= x)
-        product *= n & 1 ? x : 1;
+        product *= (const double[]){1, x}[n & 1]; /* a branch would be mispredicted */
     return product;
 }
 

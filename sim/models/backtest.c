@@ -1,7 +1,6 @@
 /* Runs on a history: when they start, and which of the recorded requests the canary gets. */
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "engine/calendar.h"
 #include "engine/pace.h"
@@ -130,9 +129,8 @@ static void list_starts(struct whatif_case *c)
     ms_t needed = (release_ms + spec->analysis.threshold * spec->analysis.interval_ms) / h->step_ms;
     uint32_t gap = 0; /* the next slot without data */
 
-    if (!spec->calendar && c->filled_count == h->count) { /* the usual case, without any search */
+    if (!c->starts) {
         c->start_count = h->count > needed ? h->count - (uint32_t)needed : 0;
-        memcpy(c->starts, c->filled, c->start_count * sizeof *c->starts);
         return;
     }
     for (uint32_t slot = 0; slot < h->count && opens_ms != MS_NEVER; slot++) {
@@ -150,18 +148,38 @@ static void list_starts(struct whatif_case *c)
     }
 }
 
-static void list_filled(struct whatif_case *c)
+static bool has_gaps(const struct history *h)
+{
+    const uint32_t *requests = history_column(h, HISTORY_REQUESTS);
+
+    for (uint32_t slot = 0; slot < h->count; slot++)
+        if (requests[slot] == HISTORY_GAP)
+            return true;
+    return false;
+}
+
+/* List the slots with data, and make room for the starts. Returns 0 or -ENOMEM. */
+static int list_filled(struct whatif_case *c)
 {
     const struct history *h = c->model.history;
     const uint32_t *requests = history_column(h, HISTORY_REQUESTS), slots = h->count;
     uint32_t count = 0;
 
+    c->filled_count = slots;
+    if (!c->policy->spec->calendar && !has_gaps(h)) /* the usual case needs no lists */
+        return 0;
+    c->starts = malloc(3 * ((size_t)slots + 1) * sizeof *c->starts);
+    if (!c->starts)
+        return -ENOMEM;
+    c->filled = c->starts + slots + 1;
+    c->filled_before = c->filled + slots + 1;
     for (uint32_t slot = 0; slot < slots; slot++) {
         c->filled_before[slot] = count;
         if (requests[slot] != HISTORY_GAP)
             c->filled[count++] = slot;
     }
     c->filled_count = count;
+    return 0;
 }
 
 static bool reads_recorded_means(const struct whatif_case *c)
@@ -175,14 +193,8 @@ static bool reads_recorded_means(const struct whatif_case *c)
 
 int backtest_prepare(struct whatif_case *c)
 {
-    const size_t slots = (size_t)c->model.history->count + 1;
-
-    c->starts = malloc(3 * slots * sizeof *c->starts);
-    if (!c->starts)
+    if (list_filled(c) != 0)
         return -ENOMEM;
-    c->filled = c->starts + slots;
-    c->filled_before = c->filled + slots;
-    list_filled(c);
     c->model.latency =
         c->model.history->bound_count > 0 &&
         (!c->model.history->latency_is_assumed || c->model.slowdown != 1 || c->model.incident);
@@ -204,8 +216,9 @@ ms_t backtest_start(const struct run *r)
 {
     const struct whatif_case *c = r->c;
     uint32_t place = (r->number + (uint32_t)r->seed * 1000003u) * GOLDEN;
+    const uint32_t index = (uint32_t)((uint64_t)place * c->start_count >> 32);
 
-    return c->starts[(uint64_t)place * c->start_count >> 32] * c->model.history->step_ms;
+    return (c->starts ? c->starts[index] : index) * c->model.history->step_ms;
 }
 
 /*
@@ -266,7 +279,7 @@ static uint64_t thin(struct rng *rng, uint32_t bucket_count, double share, struc
     cell->failed = 0;
     for (uint32_t b = 0; b < bucket_count; b++) {
         uint64_t here = failures < cell->bucket[b] ? failures : cell->bucket[b];
-        uint64_t failed = stat_binomial(rng, here, share);
+        uint64_t failed = here > 0 ? stat_binomial(rng, here, share) : 0;
 
         cell->bucket[b] = failed + stat_binomial(rng, cell->bucket[b] - here, share);
         cell->failed += failed;

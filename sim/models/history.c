@@ -29,10 +29,10 @@ double history_slower(const struct history *h, uint32_t slot, double ms)
     while (b < h->bound_count && h->bounds_ms[b] <= ms)
         b++;
     above_low = history_column(h, HISTORY_TIMED + b)[slot];
-    if (b == h->bound_count)
+    low = b > 0 ? h->bounds_ms[b - 1] : 0;
+    if (b == h->bound_count || ms <= low) /* most callers ask at a bound */
         return above_low / timed;
     above_high = history_column(h, HISTORY_SLOWER + b)[slot];
-    low = b > 0 ? h->bounds_ms[b - 1] : 0;
     return (above_low - (above_low - above_high) * (ms - low) / (h->bounds_ms[b] - low)) / timed;
 }
 
