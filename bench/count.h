@@ -37,14 +37,18 @@ static inline int count_done(unsigned long times)
 /* Instructions of each time; `whole`: of the process from start to exit. 0 without valgrind. */
 static inline double count(const char *program, const char *arguments, bool whole)
 {
-    char command[1024], line[256];
+    char command[4096], line[256];
     unsigned long times = whole, instructions = 0;
+    const int len = snprintf(
+        command, sizeof command,
+        "valgrind --tool=callgrind --collect-atstart=%s --callgrind-out-file=/dev/null '%s' %s 2>&1",
+        whole ? "yes" : "no", program, arguments);
     FILE *f;
 
-    snprintf(command, sizeof command,
-             "valgrind --tool=callgrind --collect-atstart=%s --callgrind-out-file=/dev/null '%s' "
-             "%s 2>&1",
-             whole ? "yes" : "no", program, arguments);
+    if (len < 0 || (size_t)len >= sizeof command) {
+        fprintf(stderr, "%s: the command is too long\n", program);
+        exit(4);
+    }
     f = popen(command, "r");
     while (f && fgets(line, sizeof line, f)) {
         const char *collected = strstr(line, "Collected : ");
