@@ -230,6 +230,18 @@ char *json_print_sorted(const cJSON *v)
 
 /* ---- looking ---- */
 
+/* Names are short, and most differ early. A call of strcmp() would cost more than this loop. */
+static inline bool names_equal(const char *a, const char *b)
+{
+    if (a == b) /* the linker makes one of equal constants, so common names have one address */
+        return true;
+    for (size_t i = 0; a[i] == b[i]; i++) {
+        if (a[i] == '\0')
+            return true;
+    }
+    return false;
+}
+
 cJSON *json_get(const cJSON *obj, const char *name)
 {
     if (type_of(obj) != cJSON_Object)
@@ -237,8 +249,7 @@ cJSON *json_get(const cJSON *obj, const char *name)
     for (cJSON *v = obj->child; v; v = v->next) {
         const char *have = v->string;
 
-        /* The linker makes one of equal constants, so a common name has the same address. */
-        if (have && have[0] == name[0] && (have == name || strcmp(have, name) == 0))
+        if (have && have[0] == name[0] && names_equal(have, name))
             return v;
     }
     return NULL;
@@ -413,7 +424,7 @@ static bool numbers_equal(const cJSON *a, const cJSON *b)
 
 static bool same_name(const cJSON *a, const cJSON *b)
 {
-    return a->string && b->string && (a->string == b->string || strcmp(a->string, b->string) == 0);
+    return a->string && b->string && names_equal(a->string, b->string);
 }
 
 static bool objects_equal(const cJSON *a, const cJSON *b)

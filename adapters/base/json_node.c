@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/asan.h"
+#include "adapters/base/json_blocks.h"
 #include "engine/hash.h"
 
 /* Printing a tree with each share is slow: only builds with AddressSanitizer do. */
@@ -341,9 +342,13 @@ __attribute__((constructor)) static void json_node_init(void)
 
 /* ---- nodes ---- */
 
+/* These bits of a node's type hold the class of its block. cJSON's own nodes have class 0. */
+constexpr int CLASS_SHIFT = 17;
+constexpr int CLASS_BITS = 7 << CLASS_SHIFT;
+
 cJSON *json_node_new(int type)
 {
-    cJSON *v = malloc(sizeof(cJSON));
+    cJSON *v = json_block_take(0);
 
     if (v == NULL)
         return NULL;
@@ -393,8 +398,9 @@ bool json_node_rename(cJSON *v, const char *name, size_t len)
 
 cJSON *json_node_with_room(int type, size_t len)
 {
-    cJSON *v = malloc(sizeof(cJSON) + len + 1);
+    cJSON *v = json_block_take(len + 1);
 
+    type |= (int)json_block_class(len + 1) << CLASS_SHIFT;
     if (v)
         *v = (cJSON){.type = type | cJSON_IsReference, .valuestring = (char *)(v + 1)};
     return v;
@@ -535,10 +541,22 @@ cJSON *json_own(cJSON *v)
     return own;
 }
 
+/* cJSON copies the type into a reference, so a class counts only if the text is in the block. */
+static unsigned class_of(const cJSON *v)
+{
+    const unsigned size_class = (unsigned)(v->type & CLASS_BITS) >> CLASS_SHIFT;
+
+    if (size_class == 0 || v->valuestring == (const char *)(v + 1))
+        return size_class;
+    return JSON_BLOCK_CLASSES;
+}
+
 /* Free `v` and the members or items after it. */
 static void free_from(cJSON *v)
 {
     for (cJSON *next; v; v = next) {
+        const unsigned size_class = class_of(v);
+
         next = v->next;
         __builtin_prefetch(next, 1); /* on its way while this one is taken apart */
         if (!(v->type & cJSON_IsReference)) {
@@ -549,7 +567,7 @@ static void free_from(cJSON *v)
         }
         if (!(v->type & cJSON_StringIsConst) && v->string)
             free(v->string);
-        free(v);
+        json_block_give(v, size_class);
     }
 }
 
@@ -562,7 +580,7 @@ void json_free(cJSON *v)
 /* A copy of `v` with its name, but without what is in it. */
 static inline cJSON *copy_node(const cJSON *v)
 {
-    int type = v->type & ~(cJSON_IsReference | SHARED);
+    int type = v->type & ~(cJSON_IsReference | SHARED | CLASS_BITS);
     cJSON *copy = v->valuestring ? text_node(type, v->valuestring, strlen(v->valuestring))
                                  : json_node_new(type);
 
