@@ -22,7 +22,7 @@
 #include "adapters/kube/watch.h"
 
 struct kube_entry {
-    const char *ns, *name, *uid, *resource_version;
+    const char *ns, *name, *resource_version;
 };
 
 struct kube_cache_options {
