@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
+
 enum op { OP_EQUAL, OP_NOT_EQUAL, OP_IN, OP_NOT_IN, OP_EXISTS, OP_ABSENT };
 
 struct term {
@@ -325,12 +327,11 @@ bool sk_label_selector_matches(const cJSON *selector, const cJSON *labels)
 size_t simkube_ready_pods(const struct simkube *k, const char *namespace_name,
                           const cJSON *selector)
 {
-    char from[300];
-    size_t n = 0, i;
+    char *from = build_join(namespace_name, "/");
+    size_t n = 0, i = sk_lower_bound(k->pods, from);
 
-    if (snprintf(from, sizeof(from), "%s/", namespace_name) >= (int)sizeof(from))
-        return 0;
-    for (i = sk_lower_bound(k->pods, from); i < k->pods->count; i++) {
+    free(from);
+    for (; i < k->pods->count; i++) {
         const struct sk_object *o = k->pods->objects[i];
         const cJSON *labels, *item, *c;
         bool match = true;

@@ -51,7 +51,24 @@ static bool is_exception(const struct http_request *req, const cJSON *body,
            !deviations_have(&deviations, DEV_SAFE_SHARING);
 }
 
-/* Move to the value of the next object's member `name`, if only scalars stand before it. */
+static bool skip_value(struct json_scanner *s)
+{
+    struct json_token t, name;
+    bool first = true;
+
+    if (!json_scan_value(s, &t))
+        return false;
+    if (t.kind != TOKEN_OBJECT && t.kind != TOKEN_ARRAY)
+        return true;
+    while (t.kind == TOKEN_OBJECT ? json_scan_member(s, first, &name) : json_scan_item(s, first)) {
+        if (!skip_value(s))
+            return false;
+        first = false;
+    }
+    return !s->failed;
+}
+
+/* Move to the value of the next object's member `name`. */
 static bool enter_member(struct json_scanner *s, const char *name)
 {
     struct json_token t;
@@ -61,7 +78,7 @@ static bool enter_member(struct json_scanner *s, const char *name)
     for (bool first = true; json_scan_member(s, first, &t); first = false) {
         if (t.len == strlen(name) && memcmp(t.text, name, t.len) == 0)
             return true;
-        if (!json_scan_value(s, &t) || t.kind == TOKEN_OBJECT || t.kind == TOKEN_ARRAY)
+        if (!skip_value(s))
             break;
     }
     return false;
