@@ -186,10 +186,13 @@ static int get_fresh(struct op_tick *t, struct feed *f, const char *ns, const ch
 static bool is_left_over(const struct op_tick *t, const cJSON *object)
 {
     const cJSON *o = controller_of(object);
-    const revision_t uid = text_revision(json_text(o, "uid"));
     const struct job *owner;
+    revision_t uid;
 
-    if (PLANTED(TRUST_THE_DOOMED) || strcmp(json_text(o, "kind"), "Canary") != 0 || uid == t->uid)
+    if (PLANTED(TRUST_THE_DOOMED) || !o || strcmp(json_text(o, "kind"), "Canary") != 0)
+        return false;
+    uid = text_revision(json_text(o, "uid"));
+    if (uid == t->uid)
         return false;
     owner = jobs_find(&t->op->jobs, t->job->ns, json_text(o, "name"));
     return owner == NULL || owner->uid != uid;
