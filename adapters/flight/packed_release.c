@@ -3,18 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The padding of structs is packed too, and nothing depends on what it holds. */
-#if __has_include(<valgrind/memcheck.h>)
-#include <valgrind/memcheck.h>
-#define ACCEPT_PADDING(from, size) ((void)VALGRIND_MAKE_MEM_DEFINED(from, size))
-#else
-#define ACCEPT_PADDING(from, size) ((void)0)
-#endif
+#include "adapters/base/zero_words.h"
 
 constexpr size_t WORD = sizeof(uint32_t);
-constexpr size_t GROUP_WORDS = 32;
 
-/* Each group of words is stored as a bit for each word, followed by the words that are not zero. */
 struct packed_release {
     struct arena *arena; /* the release's texts stay where they are */
     uint32_t heard_count, tick_count;
@@ -24,56 +16,21 @@ struct packed_release {
 static_assert(sizeof(struct release) % WORD == 0 && sizeof(struct heard) % WORD == 0 &&
               sizeof(struct release_tick) % WORD == 0);
 
-static size_t words_at_most(size_t size)
-{
-    return size / WORD + size / WORD / GROUP_WORDS + 1;
-}
-
-/* Append `size` bytes at `to`, and return the end. */
-static uint32_t *pack(uint32_t *to, const void *from, size_t size)
-{
-    uint32_t *bits = to;
-
-    ACCEPT_PADDING(from, size);
-    for (size_t i = 0; i < size / WORD; i++) {
-        if (i % GROUP_WORDS == 0) {
-            bits = to++;
-            *bits = 0;
-        }
-        memcpy(to, (const char *)from + i * WORD, WORD);
-        if (*to != 0) {
-            *bits |= 1U << i % GROUP_WORDS;
-            to++;
-        }
-    }
-    return to;
-}
-
-/* Read `size` bytes into `to`, which is all zero, and return the end of what was read. */
-static const uint32_t *unpack(void *to, size_t size, const uint32_t *from)
-{
-    for (size_t group = 0; group < size / WORD; group += GROUP_WORDS)
-        for (size_t i = group, bits = *from++; bits != 0; i++, bits >>= 1)
-            if (bits & 1)
-                memcpy((char *)to + i * WORD, from++, WORD);
-    return from;
-}
-
 struct packed_release *release_pack(struct release *r)
 {
     const size_t heard_size = r->heard_count * sizeof *r->heard;
     const size_t ticks_size = r->tick_count * sizeof *r->ticks;
-    uint32_t *words = malloc(
-        WORD * (words_at_most(sizeof *r) + words_at_most(heard_size) + words_at_most(ticks_size)));
+    uint32_t *words = malloc(WORD * (PACKED_WORDS_MAX(sizeof *r) + PACKED_WORDS_MAX(heard_size) +
+                                     PACKED_WORDS_MAX(ticks_size)));
     struct packed_release *p;
     uint32_t *end;
     size_t size;
 
     if (!words)
         return nullptr;
-    end = pack(words, r, sizeof *r);
-    end = pack(end, r->heard, heard_size);
-    end = pack(end, r->ticks, ticks_size);
+    end = words_pack(words, r, sizeof *r);
+    end = words_pack(end, r->heard, heard_size);
+    end = words_pack(end, r->ticks, ticks_size);
     size = (size_t)(end - words) * WORD;
     p = malloc(sizeof *p + size);
     if (p) {
@@ -99,9 +56,9 @@ struct release *release_unpack(struct packed_release *p)
         free(ticks);
         return nullptr;
     }
-    from = unpack(r, sizeof *r, from);
-    from = unpack(heard, p->heard_count * sizeof *heard, from);
-    (void)unpack(ticks, p->tick_count * sizeof *ticks, from);
+    from = words_unpack(r, sizeof *r, from);
+    from = words_unpack(heard, p->heard_count * sizeof *heard, from);
+    words_unpack(ticks, p->tick_count * sizeof *ticks, from);
     r->heard = heard;
     r->heard_cap = p->heard_count + 1;
     r->ticks = ticks;
