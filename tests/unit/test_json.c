@@ -352,6 +352,25 @@ START_TEST(a_member_is_set_where_it_was)
 }
 END_TEST
 
+/* A reference has the type bits of a long string, but its block has no room for a text. */
+START_TEST(a_freed_reference_is_not_reused_for_a_text)
+{
+    static const char text[] = "a text that fills most of the largest reused block";
+    cJSON *list = cJSON_CreateArray(), *string = json_node_text(text, strlen(text)), *next;
+    uintptr_t reference;
+
+    json_free(cJSON_CreateNull()); /* from now on, this thread keeps blocks */
+    ck_assert(cJSON_AddItemReferenceToArray(list, string));
+    reference = (uintptr_t)list->child;
+    json_free(list);
+    next = json_node_text(text, strlen(text));
+    ck_assert_uint_ne((uintptr_t)next, reference);
+    ck_assert_str_eq(string->valuestring, text);
+    json_free(next);
+    json_free(string);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST(integers_above_two_to_the_53_survive),
     TEST(numbers_print_short_and_plain),
@@ -370,6 +389,7 @@ static const struct test tests[] = {
     TEST(blanks_and_escapes_are_read),
     TEST(a_text_is_changed_in_its_own_tree_only),
     TEST(a_member_is_set_where_it_was),
+    TEST(a_freed_reference_is_not_reused_for_a_text),
 };
 
 int main(void)
