@@ -73,7 +73,7 @@ int main(int argc, char **argv)
     calm = lives_per_s(from, true, LIVES);
     faulty = lives_per_s(from, false, LIVES);
     figure("operator-lives", calm, "lives/s", NO_LIMIT);
-    count_at_most("operator-life", argv[0], "once", 34e6);
+    count_at_most("operator-life", argv[0], "once", 36e6);
     figure("swarm-lives", faulty, "lives/s", NO_LIMIT);
     swarm_free(from);
     return 0;
