@@ -102,17 +102,14 @@ static const char *find_bad_escape(struct arena *arena, const char *s, size_t le
 
 void url_add_query_escaped(struct strbuf *b, const char *s, size_t len)
 {
-    const char *space;
+    size_t at = b->len;
+    char *space;
 
-    while ((space = memchr(s, ' ', len)) != NULL) {
-        size_t before = (size_t)(space - s);
-
-        strbuf_add_percent(b, s, before, "");
-        strbuf_addc(b, '+');
-        s += before + 1;
-        len -= before + 1;
+    strbuf_add_percent(b, s, len, " ");
+    while (at < b->len && (space = memchr(b->data + at, ' ', b->len - at)) != nullptr) {
+        *space = '+';
+        at = (size_t)(space - b->data) + 1;
     }
-    strbuf_add_percent(b, s, len, "");
 }
 
 /* The path as it is sent: as written where that is valid, else decoded and escaped anew. */

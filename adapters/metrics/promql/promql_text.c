@@ -7,14 +7,14 @@
 const char *promql_piece_end(const char *s)
 {
     const char first = *s;
+    const char *const stops = first == '`' ? "`" : first == '"' ? "\"\\" : "'\\";
 
     if (first == '#')
         return s + strcspn(s, "\r\n");
     if (!strchr("\"'`", first))
         return s + 1;
-    for (s++; *s && *s != first; s++)
-        if (*s == '\\' && first != '`' && s[1])
-            s++;
+    for (s++; *(s += strcspn(s, stops)) == '\\'; s += s[1] ? 2 : 1)
+        ;
     return *s ? s + 1 : s;
 }
 
