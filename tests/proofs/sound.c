@@ -173,7 +173,7 @@ static void visit_scenario(const char *file, cJSON *seen,
         char *key = json_print_sorted(object);
 
         spec.deviations = PROFILE_DEFAULT;
-        counted_metrics_choose(nullptr, &spec, nullptr);
+        counted_metrics_choose(arena, &spec, nullptr);
         if (!json_get(seen, key))
             visit(file, &(struct proved_canary){object, &spec, NULL});
         build_set(seen, key, build_bool(true));
