@@ -24,17 +24,14 @@ static inline struct philox one_round(struct philox x)
                            .k1 = x.k1 + KEY_STEP_1};
 }
 
-/* As a loop or a call they take half as long again, and a sweep spends its time here. */
-[[gnu::always_inline]] static inline struct philox ten_rounds(struct philox x)
-{
-    x = one_round(one_round(one_round(one_round(one_round(x)))));
-    return one_round(one_round(one_round(one_round(one_round(x)))));
-}
+/* As a loop or a call the rounds take half as long again, and a sweep spends its time here. */
+#define FIVE_ROUNDS(x) one_round(one_round(one_round(one_round(one_round(x)))))
+#define TEN_ROUNDS(x) FIVE_ROUNDS(FIVE_ROUNDS(x))
 
 void rng_block(const uint32_t counter[4], const uint32_t key[2], uint32_t ret_block[4])
 {
-    const struct philox x =
-        ten_rounds((struct philox){counter[0], counter[1], counter[2], counter[3], key[0], key[1]});
+    const struct philox first = {counter[0], counter[1], counter[2], counter[3], key[0], key[1]};
+    const struct philox x = TEN_ROUNDS(first);
 
     ret_block[0] = x.c0;
     ret_block[1] = x.c1;
@@ -50,9 +47,9 @@ struct rng rng_init(uint64_t seed, uint32_t rollout, uint32_t stream)
 uint64_t rng_next(struct rng *r)
 {
     const uint64_t n = r->next++;
-    const struct philox x =
-        ten_rounds((struct philox){(uint32_t)n, (uint32_t)(n >> 32), r->rollout, r->stream,
-                                   (uint32_t)r->seed, (uint32_t)(r->seed >> 32)});
+    const struct philox first = {(uint32_t)n, (uint32_t)(n >> 32), r->rollout,
+                                 r->stream,   (uint32_t)r->seed,   (uint32_t)(r->seed >> 32)};
+    const struct philox x = TEN_ROUNDS(first);
 
     return (uint64_t)x.c1 << 32 | x.c0;
 }
