@@ -205,7 +205,7 @@ static void add_footnote(struct strbuf *out, const struct proof *proof)
 {
     strbuf_adds(out, "\n  * Only while metrics are readable and have enough data.");
     if (proof->unjudged_ms > 0 && proof->unjudged_ms != PROVE_ENDLESS)
-        strbuf_addf(out, " Checks without requests can add %s to a release.",
+        strbuf_addf(out, " Checks without requests can add %s to each attempt.",
                     duration_text(proof->unjudged_ms).text);
     strbuf_addc(out, '\n');
 }

@@ -66,7 +66,7 @@ void explain_request_waits(struct strbuf *out, const struct spec *spec)
     if (spec->analysis.threshold > 1)
         add_waits_after_failure(out, spec);
     if (all_ms > last_ms)
-        strbuf_addf(out, "These waits add up to %s at most.\n", duration_text(all_ms).text);
+        strbuf_addf(out, "The waits for requests add up to %s at most.\n", duration_text(all_ms).text);
     if (unjudged > 0 && unjudged < MS_NEVER / spec->analysis.interval_ms)
         strbuf_addf(out, "Checks without requests can add up to %s more.\n",
                     duration_text(unjudged * spec->analysis.interval_ms).text);
