@@ -2,8 +2,6 @@
 
 #include <pthread.h>
 
-#include "adapters/base/asan.h"
-
 /* Of each class. AddressSanitizer must see every free, to find a use after it. */
 constexpr unsigned KEPT_MAX = HAS_ASAN ? 0 : 512;
 

@@ -10,6 +10,8 @@
 #include <cjson/cJSON.h>
 #include <stdlib.h>
 
+#include "adapters/base/asan.h"
+
 /* Class 0 is a bare node. Classes 1 to 4 have room for 8, 24, 40 and 56 bytes behind it. */
 constexpr unsigned JSON_BLOCK_CLASSES = 5;
 
@@ -33,7 +35,8 @@ static inline unsigned json_block_class(size_t extra)
     const unsigned size_class = json_block_class(extra);
     cJSON *v;
 
-    if (size_class == JSON_BLOCK_CLASSES)
+    /* Spare bytes would hide a write behind the text from AddressSanitizer. */
+    if (HAS_ASAN || size_class == JSON_BLOCK_CLASSES)
         return malloc(sizeof *v + extra);
     v = json_blocks.first[size_class];
     if (!v)

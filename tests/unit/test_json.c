@@ -6,8 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/asan.h"
 #include "adapters/base/json_node.h"
 #include "tests/support/suite.h"
+
+#if HAS_ASAN
+#include <sanitizer/asan_interface.h>
+#endif
 
 static void round_trip(const char *text, const char *want)
 {
@@ -371,6 +376,21 @@ START_TEST(a_freed_reference_is_not_reused_for_a_text)
 }
 END_TEST
 
+#if HAS_ASAN
+START_TEST(the_sanitizer_guards_the_end_of_a_text_and_a_freed_node)
+{
+    cJSON *string = json_node_text("abc", 3);
+    const char *text = string->valuestring;
+
+    json_free(cJSON_CreateNull()); /* another build would keep blocks from now on */
+    ck_assert(!__asan_address_is_poisoned(text + 3));
+    ck_assert(__asan_address_is_poisoned(text + 4));
+    json_free(string);
+    ck_assert(__asan_address_is_poisoned(text));
+}
+END_TEST
+#endif
+
 static const struct test tests[] = {
     TEST(integers_above_two_to_the_53_survive),
     TEST(numbers_print_short_and_plain),
@@ -390,6 +410,9 @@ static const struct test tests[] = {
     TEST(a_text_is_changed_in_its_own_tree_only),
     TEST(a_member_is_set_where_it_was),
     TEST(a_freed_reference_is_not_reused_for_a_text),
+#if HAS_ASAN
+    TEST(the_sanitizer_guards_the_end_of_a_text_and_a_freed_node),
+#endif
 };
 
 int main(void)
