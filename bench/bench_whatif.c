@@ -28,7 +28,7 @@ static const struct kind {
     double wanted; /* instructions of a rollout */
     bool is_quiet;
 } kinds[] = {
-    {"whatif-rollouts-counts", "1m", "whatif-rollout-counts", true, 50, 12000, false},
+    {"whatif-rollouts-counts", "1m", "whatif-rollout-counts", true, 50, 13700, false},
     {"whatif-rollouts-overlap-bucketed", "10s", "whatif-rollout-overlap-bucketed", false, 50, 45000,
      false},
     {"whatif-rollouts-quiet", "1m", "whatif-rollout-quiet", false, 3,
