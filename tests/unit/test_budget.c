@@ -393,12 +393,55 @@ START_TEST(a_deploy_ends_a_waiting_promotion)
 }
 END_TEST
 
+/* ---- the answers of a large fleet ---- */
+
+static void fail_after_five_checks(struct opworld *)
+{
+    for (int i = 0; i < 2; i++)
+        set_config("team-0", app_at(i, 1).name, 1, 2);
+    sleep_ms(75000);
+    w.metric = 50;
+}
+
+/* At least one of two releases is packed, and so has dropped the answers of its good checks. */
+START_TEST(a_rollback_after_good_checks_is_explained)
+{
+    begin(0);
+    add_apps(2, 1, 1);
+    for (int i = 0; i < 2; i++) {
+        char *path = build_text("/apis/flagger.app/v1beta1/namespaces/team-0/canaries/app-%d", i);
+
+        opworld_patch(&w, path,
+                      "{\"spec\": {\"analysis\": {\"iterations\": 20, \"metrics\": [{\"name\": "
+                      "\"request-success-rate\", \"thresholdRange\": {\"min\": 99}}]}}}");
+        free(path);
+    }
+    opworld_run_for(&w, 60000);
+    run(fail_after_five_checks);
+    ck_assert_int_eq(apps_in_phase(2, 1, "Failed"), 2);
+    for (int i = 0; i < 2; i++) {
+        char *advance = build_text("Advance app-%d.team-0 canary iteration 4/20", i);
+        char *reason = build_text("app-%d.team-0 was rolled back: "
+                                  "request-success-rate was 50%% where at least 99%% is required, "
+                                  "in 2 checks",
+                                  i);
+
+        ck_assert(opworld_said(&w, advance));
+        ck_assert(opworld_said(&w, reason));
+        free(advance);
+        free(reason);
+    }
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(installations_and_promotions_take_turns_and_all_finish, fleets),
     TEST(waiting_ticks_do_not_pile_up),
     TEST(one_namespace_delays_no_promotion_of_another),
     TEST(checks_and_a_rollback_go_on_while_the_budget_is_spent),
     TEST_TIMES(a_promotion_waits_for_room_but_an_abort_does_not, 2),
+    TEST(a_rollback_after_good_checks_is_explained),
     GROUP("crowd"),
     TEST_TIMES(a_quick_revert_is_promoted_while_the_budget_is_spent, 2),
     TEST(a_service_is_repaired_while_the_budget_is_spent),

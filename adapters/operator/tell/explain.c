@@ -82,8 +82,20 @@ void explain_forget(struct job *j)
     j->tell->packed = NULL;
 }
 
+/* Is the release in its steps, and has nothing gone wrong that could explain a rollback? */
+static bool is_flawless(const struct rollout *r)
+{
+    const struct status *s = &r->stored;
+
+    return s->phase == PHASE_PROGRESSING && (s->canary_weight > 0 || s->iterations > 0) &&
+           s->failed_checks == 0 && r->failed_unsaved == 0 && r->release.unjudged == 0 &&
+           r->release.memory.unread_checks == 0 && !r->release.memory.rolling_back;
+}
+
 void explain_pack(struct job *j)
 {
+    if (j->tell->release && is_flawless(j->rollout)) /* or memory would grow with each check */
+        explain_forget(j);
     if (j->tell->release && (j->tell->packed = release_pack(j->tell->release)) != nullptr)
         j->tell->release = nullptr;
 }
