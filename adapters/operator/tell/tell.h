@@ -140,8 +140,7 @@ void explain_rollback(struct op_tick *t, const struct step *step, const struct w
 const char *command_sender(const struct op_tick *t, enum command command);
 void explain_end(struct op_tick *t, const struct status *before);
 void explain_forget(struct job *j);
-/* Pack the answers after a tick, and unpack them before the next. Those of good checks are dropped.
- */
+/* Pack or drop the answers after a tick, and unpack them before the next. */
 void explain_pack(struct job *j);
 void explain_unpack(struct job *j);
 
