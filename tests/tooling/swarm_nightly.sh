@@ -76,6 +76,6 @@ test_the_lives_of_an_earlier_run_do_not_count() {
 }
 test_without_the_history_nothing_is_excused() {
     GIT_DIR=$PWD/none LAST_RELEASE='' exits 4 "$compare" life.yaml
-    grep -E "release, [0-9.]+, commit '[0-9a-f]{7,}'; fetch the history" "$err"
+    grep -E "release [0-9.]+, commit '[0-9a-f]{7,}'; fetch the history" "$err"
 }
 run_cases
