@@ -51,9 +51,12 @@ void scan_skip(struct promql_scan *l)
 
 bool scan_accept(struct promql_scan *l, const char *sign)
 {
-    size_t n = strlen(sign);
+    size_t n;
 
     scan_skip(l);
+    if (scan_at(l, 0) != sign[0]) /* the parser tries many signs at each place */
+        return false;
+    n = strlen(sign);
     if (l->len - l->pos < n || memcmp(l->text + l->pos, sign, n) != 0)
         return false;
     l->pos += n;
