@@ -222,8 +222,9 @@ int main(int argc, char **argv)
     /* With one day and 100 releases, little hides what grows with the number of Canaries. */
     audit(strbuf_str(&program), "--since=1d", true, count, 10 * count, &few, &many);
     figure_at_most("audit-brief-ten-times-cpu", many.cpu_s / few.cpu_s, "times", NO_LIMIT, 12);
+    /* While the files are checked, each Canary keeps 2 KB to find a takeover's losses. */
     figure_at_most("audit-brief-ten-times-memory", many.megabytes / few.megabytes, "times",
-                   NO_LIMIT, 1.2);
+                   NO_LIMIT, 1.45);
     strbuf_release(&program);
     return 0;
 }
