@@ -27,15 +27,13 @@
 #include "engine/duration.h"
 #include "engine/num.h"
 
-#define METRICS_MAX 64
-
 struct metric_job {
     const struct args *args;
     struct arena *arena; /* of the whole command */
     struct manifests files;
     struct canary canary;
     struct asking asking;
-    const struct metric_spec *metrics[METRICS_MAX]; /* to be asked */
+    const struct metric_spec **metrics; /* to be asked */
     size_t count;
     bool is_named; /* the arguments have chosen the metrics */
     int64_t checks, failed;
@@ -119,25 +117,24 @@ static void choose(struct metric_job *j, const struct metric_spec *m)
         if (j->metrics[i] == m)
             return;
     }
-    if (m && j->count < METRICS_MAX)
+    if (m)
         j->metrics[j->count++] = m;
 }
 
 static int choose_name(struct metric_job *j, const char *name)
 {
     const struct analysis_spec *a = &j->canary.spec.analysis;
-    const char *names[METRICS_MAX + 1], *near;
-    size_t count = 0;
+    const char **names = or_abort(arena_alloc(j->arena, (a->metric_count + 1) * sizeof *names));
+    const char *near;
 
     for (uint32_t i = 0; i < a->metric_count; i++) {
         if (strcmp(a->metrics[i].name, name) == 0) {
             choose(j, &a->metrics[i]);
             return EXIT_YES;
         }
-        if (count < METRICS_MAX)
-            names[count++] = a->metrics[i].name;
+        names[i] = a->metrics[i].name;
     }
-    names[count] = NULL;
+    names[a->metric_count] = nullptr;
     if (is_builtin(name)) {
         choose(j, plain_metric(j, name, NULL));
         return EXIT_YES;
@@ -197,8 +194,10 @@ static void choose_template(struct metric_job *j, const struct document *d)
 static int choose_metrics(struct metric_job *j)
 {
     const struct analysis_spec *a = &j->canary.spec.analysis;
+    const size_t most = a->metric_count + j->args->value_count + j->files.count;
     bool named = false;
 
+    j->metrics = or_abort(arena_alloc(j->arena, most * sizeof *j->metrics));
     for (size_t i = 0; i < j->args->value_count; i++) {
         int code = EXIT_YES;
 
@@ -495,12 +494,10 @@ static int check_once(struct metric_job *j)
                                 [ASKED_NOBODY] = EXIT_INPUT};
     bool json = strcmp(args_get(j->args, "output", "text"), "json") == 0;
     enum asked_verdict first = ASKED_PASSES; /* of the first metric that fails: it ends a check */
-    struct arena *arena = arena_new(0);
-    struct metric_result results[METRICS_MAX];
+    struct arena *arena = or_abort(arena_new(0));
+    struct metric_result *results = or_abort(arena_alloc(arena, j->count * sizeof *results));
     int code = EXIT_YES;
 
-    if (!arena)
-        return EXIT_WORLD;
     j->asking.arena = arena;
     for (size_t i = 0; i < j->count; i++) {
         struct asked q;
