@@ -96,7 +96,8 @@ static bool steps_to_all_users(const struct spec *spec)
     return count_steps(spec) > 1 && pace_gives_all_users(spec, pace_last_weight(spec), false);
 }
 
-/* The check that reaches the threshold ends the release, so no wait follows it. */
+/* How many of the failed checks a wait can follow. The one that reaches the threshold ends the
+ * release. */
 static int64_t failures_before_end(const struct spec *spec, int32_t failed_checks)
 {
     return most(least(failed_checks, spec->analysis.threshold - 1), 0);
