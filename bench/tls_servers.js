@@ -10,7 +10,7 @@ const agent = new http.Agent({ keepAlive: true });
 const callers = new Set();
 let open = 0, most = 0;
 
-// Send the length, and end the stream with the last bytes, as the API server does.
+// Send the length, and end the stream with the last bytes, as the API server does for small responses.
 // Otherwise libcurl 7.88 resets each finished stream, and Node closes the connection after 1,000 resets.
 async function sendWhole(answer, stream) {
     const [body] = await Promise.all([buffer(answer), sleep(Number(delay))]);
@@ -23,7 +23,7 @@ function forward(request, response) {
     const headers = {};
     for (const name of ['accept', 'content-type']) if (request.headers[name]) headers[name] = request.headers[name];
     const upstream = http.request(api + request.url, { method: request.method, headers, agent }, answer => {
-        if (answer.headers['content-length']) return sendWhole(answer, response.stream).catch(() => response.destroy());
+        if (Number(answer.headers['content-length']) <= 4096) return sendWhole(answer, response.stream).catch(() => response.destroy());
         response.writeHead(answer.statusCode, { 'content-type': 'application/json' });
         response.on('close', () => answer.complete || answer.destroy());
         setTimeout(() => answer.pipe(response), Number(delay));
