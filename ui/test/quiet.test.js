@@ -76,6 +76,8 @@ async function viewWait(name) {
   const page = await tab(browser);
   await page.goto(`${world.page}&at=/rollout/prod/${name}`);
   await page.getByText(/^It waits for more requests before its verdict \(\d+ of 100 requests\)/).waitFor();
+  // That sentence comes from the list. The release's details may arrive later.
+  await page.getByText(/It ends in .* at the latest/).waitFor();
   return page;
 }
 
