@@ -7,7 +7,7 @@
 #include "adapters/base/json_blocks.h"
 #include "engine/hash.h"
 
-/* Printing a tree with each share is slow: only builds with AddressSanitizer do. */
+/* Hashing a tree with each share is slow: only builds with AddressSanitizer do. */
 #define JSON_SHARES_CHECKED HAS_ASAN
 
 /* ---- names ---- */
@@ -477,16 +477,25 @@ void json_node_replace(cJSON *parent, cJSON *old, cJSON *child)
 #define SHARED (1 << 16)
 
 #if JSON_SHARES_CHECKED
-/* What the tree looked like when it was first shared, in the place of a number's value. */
-static uint64_t look_of(cJSON *v)
+/* Continue `hash` with all that printing `v` would show. */
+static uint64_t add_look(uint64_t hash, const cJSON *v)
 {
-    double number = v->valuedouble;
-    char *text = json_print(v);
-    uint64_t hash = fnv1a_64_text(FNV1A_64_INIT, text ? text : "");
+    hash += (uint64_t)(v->type & 0xff);
+    if (v->type & cJSON_Number)
+        hash = fnv1a_64(hash, (const char *)&v->valuedouble, sizeof v->valuedouble);
+    if (v->type & (cJSON_String | cJSON_Raw))
+        hash = fnv1a_64_text(hash, v->valuestring);
+    for (const cJSON *item = v->child; item; item = item->next) {
+        hash = fnv1a_64_text(fnv1a_64_text(hash, ","), item->string ? item->string : "");
+        hash = add_look(fnv1a_64_text(hash, ":"), item);
+    }
+    return fnv1a_64_text(hash, "}");
+}
 
-    free(text);
-    v->valuedouble = number;
-    return hash;
+/* What the tree looked like when it was first shared, in the place of a number's value. */
+static uint64_t look_of(const cJSON *v)
+{
+    return add_look(FNV1A_64_INIT, v);
 }
 
 static void check_shared(cJSON *v)

@@ -1,10 +1,13 @@
 /* Reading and printing JSON. */
 #include <check.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "adapters/base/asan.h"
 #include "adapters/base/json_node.h"
@@ -389,6 +392,35 @@ START_TEST(the_sanitizer_guards_the_end_of_a_text_and_a_freed_node)
     ck_assert(__asan_address_is_poisoned(text));
 }
 END_TEST
+
+/* The first is the same as the shared tree. */
+static const char *const shared_members[] = {
+    "{\"a\":[1,\"x\",true],\"b\":{}}",   "{\"a\":[2,\"x\",true],\"b\":{}}",
+    "{\"a\":[1,\"y\",true],\"b\":{}}",   "{\"a\":[1,\"x\",false],\"b\":{}}",
+    "{\"c\":[1,\"x\",true],\"b\":{}}",   "{\"a\":[1,\"x\",true],\"b\":[]}",
+    "{\"a\":[\"x\",1,true],\"b\":{}}",   "{\"a\":[1,\"x\",true]}",
+    "{\"a\":[1,\"x\",true,{}],\"b\":{}}",
+};
+
+START_TEST(a_change_of_a_shared_tree_aborts)
+{
+    const pid_t child = fork();
+    int status;
+
+    ck_assert_int_ge(child, 0);
+    if (child == 0) {
+        cJSON *tree = cJSON_CreateObject();
+
+        json_set(tree, "spec", json_parse(shared_members[0], strlen(shared_members[0]), nullptr));
+        (void)json_share(tree);
+        json_set(tree, "spec", json_parse(shared_members[_i], strlen(shared_members[_i]), nullptr));
+        json_free(tree);
+        _exit(0);
+    }
+    ck_assert_int_eq(waitpid(child, &status, 0), child);
+    ck_assert(_i == 0 ? status == 0 : WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
+}
+END_TEST
 #endif
 
 static const struct test tests[] = {
@@ -412,6 +444,7 @@ static const struct test tests[] = {
     TEST(a_freed_reference_is_not_reused_for_a_text),
 #if HAS_ASAN
     TEST(the_sanitizer_guards_the_end_of_a_text_and_a_freed_node),
+    TEST_EACH(a_change_of_a_shared_tree_aborts, shared_members),
 #endif
 };
 
