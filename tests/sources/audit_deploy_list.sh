@@ -41,7 +41,7 @@ version() {
             }
         }'
 }
-cut_names() { sed -E 's/(pod="[^"]{58})[^"]*([^"]{5}")/\1\2/'; } # as Kubernetes does
+cut_names() { LC_ALL=C sed -E 's/(pod="[^"]{58})[^"]*([^"]{5}")/\1\2/'; } # as Kubernetes does
 long=payments-reconciliation-for-european-merchants-and-banks
 hash() { printf '7d9f8%04d' "$1" | tr 0-9 456789bcdf; } # NUMBER
 last=$((end + 30))

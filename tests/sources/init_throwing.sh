@@ -10,7 +10,7 @@ now=$(($(date +%s) / 60 * 60)) broke=$((now - 1200))
 seeing=(flask fastapi django grpc opentelemetry aiohttp starlette multiprocess express spring)
 
 labelled() { # NAME NAMESPACE: as a scrape would store the series on standard input, which drops empty labels
-    sed -E "s/[a-z_]+=\"\",//g; s/\{/{namespace=\"$2\",pod=\"$1-5d4f8b7c9-x2k4p\",/"
+    LC_ALL=C sed -E "s/[a-z_]+=\"\",//g; s/\{/{namespace=\"$2\",pod=\"$1-5d4f8b7c9-x2k4p\",/"
 }
 # At each scrape, a series grows by its value in NAME.prom. From the time FROM on, the counters grow as in NAME.throws.
 server() { # NAME NAMESPACE FROM
