@@ -9,7 +9,7 @@ trap 'rm -rf "$work"' EXIT
 pages=("$@")
 # shellcheck disable=SC2016
 [ $# -gt 0 ] || mapfile -t pages < <(perl -le 'require "./tests/docs/pages.pl"; print for grep { slurp($_) =~ /^ *```(sh|bash|shell)$/m } pages()')
-[ -z "${HELM-}" ] || mapfile -t pages < <(grep -il helm "${pages[@]}") # another Helm changes only these
+[ $# -gt 0 ] || [ -z "${HELM-}" ] || mapfile -t pages < <(grep -il helm "${pages[@]}") # another Helm changes only these
 [ ${#pages[@]} -gt 0 ] || { echo "no page with commands"; exit 1; }
 TOOLS=${TOOLS-$("$ROOT/tests/cluster/tools" 2>/dev/null)} && PATH=$TOOLS command -v helm >/dev/null || TOOLS=
 

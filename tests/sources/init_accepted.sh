@@ -156,5 +156,5 @@ test_the_refusal_of_one_query_is_survived_and_quoted() {
     says 'status 500: this query is not allowed'
 }
 
-[ -z "${HELM-}" ] || CASE=chart # the other cases do not call Helm
+[ -z "${HELM-}" ] || CASE=${CASE-chart} # the other cases do not call Helm
 run_cases

@@ -433,5 +433,5 @@ test_the_guide_replaces_the_file_only_after_exit_0() {
     grep -F '{min: 93}' deploy/canary.yaml
 }
 
-[ -z "${HELM-}" ] || CASE=chart # the other cases do not call Helm
+[ -z "${HELM-}" ] || CASE=${CASE-chart} # the other cases do not call Helm
 run_cases
