@@ -477,7 +477,7 @@ void json_node_replace(cJSON *parent, cJSON *old, cJSON *child)
 #define SHARED (1 << 16)
 
 #if JSON_SHARES_CHECKED
-/* Continue `hash` with all that printing `v` would show. */
+/* Continue `hash` with the types, names and values of `v` and all its descendants. */
 static uint64_t add_look(uint64_t hash, const cJSON *v)
 {
     hash += (uint64_t)(v->type & 0xff);
@@ -492,7 +492,7 @@ static uint64_t add_look(uint64_t hash, const cJSON *v)
     return fnv1a_64_text(hash, "}");
 }
 
-/* What the tree looked like when it was first shared, in the place of a number's value. */
+/* Hash a tree. json_share() stores the first result in the root's unused valuedouble. */
 static uint64_t look_of(const cJSON *v)
 {
     return add_look(FNV1A_64_INIT, v);
